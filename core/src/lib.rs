@@ -31,6 +31,7 @@ pub mod resolve;
 pub mod select;
 pub mod sparse;
 pub mod store;
+pub mod text;
 pub mod time;
 pub mod tree;
 pub mod trust;
