@@ -1,0 +1,1 @@
+//! The command connects wherever popular tools connect with the same settings.

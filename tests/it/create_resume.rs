@@ -1,0 +1,1 @@
+//! An interrupted `bundle create` continues where it stopped.

@@ -1,0 +1,1 @@
+//! Commands read repositories, charts and images through a mirror.

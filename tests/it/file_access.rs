@@ -1,0 +1,1 @@
+//! Access rules apply to carried files under the paths that users see.

@@ -1,0 +1,1 @@
+//! Formats of a newer kubepkg are refused by their version.

@@ -1,0 +1,1 @@
+//! Settings that make nodes pull from the mirror.

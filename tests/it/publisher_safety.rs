@@ -1,0 +1,1 @@
+//! Concurrent or killed publisher commands lose no change.

@@ -1,0 +1,1 @@
+//! Files are read the same however an editor saved them.

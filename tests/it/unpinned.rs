@@ -1,0 +1,1 @@
+//! Images of packages that pin none.

@@ -1,0 +1,1 @@
+//! A withdrawal reaches the site that holds the version.
