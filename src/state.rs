@@ -6,6 +6,7 @@
 //! notes what it judged by, and when another run has changed that meanwhile it judges again.
 
 use std::fs::{File, OpenOptions};
+use std::io::ErrorKind::{NotADirectory, NotFound};
 use std::io::{Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
@@ -39,11 +40,16 @@ const RESETS: &str = "resets.jsonl";
 /// Largest record that is read, in bytes.
 const MAX_FILE: u64 = MAX_MEMORY as u64 * 16;
 
-/// The folder the record lies in.
+/// Room for the records that one run adds, in bytes.
+const GROWTH: u64 = 16 * 1024;
+
+/// The folder that holds the trust records.
 #[derive(Clone, Debug)]
 pub struct State {
     /// None where there is no home directory.
     folder: Option<PathBuf>,
+    /// The records are enforced, but [`State::save`] leaves them unchanged.
+    read_only: bool,
 }
 
 impl State {
@@ -57,7 +63,41 @@ impl State {
                  will not be noticed (HOME or XDG_STATE_HOME names one)",
             );
         }
-        State { folder }
+        State {
+            folder,
+            read_only: false,
+        }
+    }
+
+    /// Fails now if [`State::save`] would fail after the work: a read-only home, a full disk.
+    pub fn check_writable(&self) -> Result<(), CommandError> {
+        let Some(folder) = &self.folder else {
+            return Ok(());
+        };
+        let _lock = lock(folder)?;
+        // Saving writes a second copy of the file before it replaces the first.
+        let size = folder.join(FILE).metadata().map_or(0, |file| file.len());
+        let mut filler = std::io::repeat(b' ').take(size.min(MAX_FILE) + GROWTH);
+        tempfile::tempfile_in(folder)
+            .and_then(|mut probe| std::io::copy(&mut filler, &mut probe))
+            .map(drop)
+            .map_err(|error| unwritable(folder, error))
+    }
+
+    /// For commands that only answer a question: warns if the folder cannot be written, and
+    /// continues with the records that it holds.
+    #[must_use]
+    pub fn or_read_only(mut self, printer: &Printer) -> State {
+        if let (Err(error), Some(folder)) = (self.check_writable(), &self.folder) {
+            printer.warn(&format!(
+                "{}: {:#}. A later run will not notice an index older than this one; set \
+                 XDG_STATE_HOME to a writable folder",
+                folder.display(),
+                anyhow::Error::from(error)
+            ));
+            self.read_only = true;
+        }
+        self
     }
 
     /// The file with the record.
@@ -82,7 +122,7 @@ impl State {
                 .take(MAX_FILE + 1)
                 .read_to_end(&mut bytes)
                 .map_err(failed)?,
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {
+            Err(error) if matches!(error.kind(), NotFound | NotADirectory) => {
                 return Ok(Remembered::default());
             }
             Err(error) => return Err(failed(error)),
@@ -111,7 +151,7 @@ impl State {
         let Some(folder) = &self.folder else {
             return Ok(true);
         };
-        if changed.is_empty() {
+        if changed.is_empty() || self.read_only {
             return Ok(true);
         }
         let _lock = lock(folder)?;
@@ -172,13 +212,15 @@ fn write(folder: &Path, now: &Remembered) -> Result<(), CommandError> {
     Pending::write(&file, &text, 0o600)?.replace()
 }
 
-/// Waits for other runs; they hold it for an instant.
+fn unwritable(folder: &Path, error: std::io::Error) -> CommandError {
+    CommandError::write("cannot write to the state folder", error)
+        .at(folder.display())
+        .hint("make it writable, or set XDG_STATE_HOME to a writable folder")
+}
+
+/// Waits for other runs, which hold the lock only while they write.
 fn lock(folder: &Path) -> Result<File, CommandError> {
-    let failed = |error| {
-        CommandError::write("cannot keep what was accepted", error)
-            .at(folder.display())
-            .hint("the folder must be writable; XDG_STATE_HOME names another place")
-    };
+    let failed = |error| unwritable(folder, error);
     std::fs::create_dir_all(folder).map_err(failed)?;
     restrict(folder).map_err(failed)?;
     let lock = OpenOptions::new()
@@ -211,6 +253,7 @@ mod tests {
     fn state(folder: &Path) -> State {
         State {
             folder: Some(folder.join("deep/trust")),
+            read_only: false,
         }
     }
 
@@ -267,5 +310,18 @@ mod tests {
         assert_eq!(std::fs::read_to_string(record).unwrap().lines().count(), 1);
         let left = state.read().unwrap();
         assert!(left.memories[id].accepted.is_none() && left.memories[id].trust.is_some());
+    }
+
+    #[test]
+    fn an_unwritable_folder_is_found_before_anything_is_saved() {
+        let folder = tempfile::tempdir().unwrap();
+        let state = state(folder.path());
+        // Permissions do not stop root; a file in place of the folder does.
+        std::fs::write(folder.path().join("deep"), "").unwrap();
+        assert!(state.check_writable().is_err());
+        assert!(state.read().unwrap().memories.is_empty());
+        std::fs::remove_file(folder.path().join("deep")).unwrap();
+        state.check_writable().unwrap();
+        assert!(!state.file().unwrap().exists());
     }
 }

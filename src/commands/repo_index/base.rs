@@ -54,6 +54,7 @@ pub async fn load(
     // until somebody is found to vouch for it, only when it was made is taken from it
     let plain = Index::read(&bytes).map_err(|error| CommandError::of(&error).under(text))?;
     let state = State::of_user(printer);
+    state.check_writable()?;
     let places = places(client, std::slice::from_ref(&url)).await?;
     let [place] = places.as_slice() else {
         return Ok(Base::Missing);
