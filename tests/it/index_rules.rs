@@ -42,12 +42,8 @@ fn a_version_that_other_readers_take_for_a_number() {
     let unquoted = text.replace("version: 1.0.0", "version: 1.10");
     let unquoted = unquoted.replace("version: \"1.0.0\"", "version: 1.10");
     assert_ne!(text, unquoted, "{text}");
-    refused(
-        &scratch(&unquoted),
-        3,
-        "Go reads 1.10 as 1.1; write \"1.10\"",
-    )
-    .says(&format!("packages/web.yaml:{}", at.unwrap() + 1));
+    refused(&scratch(&unquoted), 3, "write a full version like 1.10.0")
+        .says(&format!("packages/web.yaml:{}", at.unwrap() + 1));
 }
 
 #[test]

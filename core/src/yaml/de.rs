@@ -10,7 +10,7 @@ use serde::de::{
 
 use super::error::{Fault, Problem, shown};
 use super::node::{Node, Value, fold_eq};
-use super::tree::raw_scalar;
+use super::tree::{key_offset, raw_scalar};
 
 /// More unknown members than this are not listed one by one.
 const MAX_REPORTED: usize = 32;
@@ -72,7 +72,7 @@ impl<'a> De<'a> {
         };
         let raw = raw_scalar(text, self.node.at);
         let (agreed, reading) = match &self.node.value {
-            Value::Bool(b) => (raw == "true" || raw == "false", b.to_string()),
+            Value::Bool(b) => (raw.eq_ignore_ascii_case(&b.to_string()), b.to_string()),
             Value::Int(n) => (raw == n.to_string(), n.to_string()),
             Value::Uint(n) => (raw == n.to_string(), n.to_string()),
             // JSON's numbers mean the same everywhere.
@@ -104,11 +104,7 @@ impl<'a> De<'a> {
             }
             return Err(self.fault(Problem::Unquoted {
                 raw: shown(raw),
-                reading: if nothing {
-                    "nothing".to_owned()
-                } else {
-                    text.into_owned()
-                },
+                reading: self.node.found().to_owned(),
                 better: format!("\"{}\"", shown(raw)),
             }));
         }
@@ -191,11 +187,14 @@ impl<'a> De<'a> {
         for (key, node) in entries {
             let exact = fields.iter().find(|field| **field == key);
             match self.policy {
-                Policy::Strict(_) => match exact {
+                Policy::Strict(text) => match exact {
                     Some(field) => known.push((field, node)),
                     None => {
-                        let problem = Problem::Unknown(shown(key));
-                        return Err(Fault::new(node.at, problem));
+                        let problem = Problem::UnknownMember {
+                            name: shown(key),
+                            known: fields,
+                        };
+                        return Err(Fault::new(0, problem).at(key_offset(text, key, node)));
                     }
                 },
                 Policy::Go(notes) => {

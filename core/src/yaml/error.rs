@@ -61,12 +61,23 @@ pub enum Problem {
     /// A member that does not exist.
     #[error("unknown member \"{0}\"")]
     Unknown(String),
+    /// A member that does not exist, with those that do.
+    #[error("unknown member \"{name}\"; known here: {}", known.join(", "))]
+    UnknownMember {
+        /// The member as written.
+        name: String,
+        /// The members allowed in its place.
+        known: &'static [&'static str],
+    },
+    /// A setting without a value.
+    #[error("there is no value; write one ([] for an empty list), or remove the line")]
+    EmptySetting,
     /// A scalar that must be quoted (or written differently) to mean one thing to all readers.
-    #[error("Go reads {raw} as {reading}; write {better}")]
+    #[error("unquoted, {raw} is {reading}; write {better}")]
     Unquoted {
         /// The scalar as written.
         raw: String,
-        /// What Go makes of it.
+        /// What Helm and kubectl read it as.
         reading: String,
         /// How to write it instead.
         better: String,

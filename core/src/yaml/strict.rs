@@ -5,7 +5,7 @@ use serde::de::DeserializeOwned;
 use super::de::{De, Policy};
 use super::error::{Fault, Problem, YamlError, shown};
 use super::node::{Node, Value};
-use super::tree::{Limits, Reader, Tree, decode};
+use super::tree::{Limits, Reader, Tree, decode, key_offset};
 
 /// One document of a file, parsed but not yet judged: a file may hold documents that are
 /// none of our business beside ours.
@@ -23,7 +23,51 @@ pub fn from_str<T: DeserializeOwned>(text: &str) -> Result<T, YamlError> {
 /// [`from_str`] with other limits.
 pub fn from_str_within<T: DeserializeOwned>(text: &str, limits: &Limits) -> Result<T, YamlError> {
     let text = decode(text.as_bytes(), limits)?;
-    let mut reader = Reader::new(&text, limits);
+    single_document(&text, limits)?.read()
+}
+
+/// Reads a settings file: like [`from_str`], but every empty value is an error.
+///
+/// Commenting out the entries of `push:` or `approvals:` must not switch the check off, as it
+/// would if empty meant unset. An explicit `[]` or `{}` is a value.
+pub fn settings<T: DeserializeOwned>(text: &str) -> Result<T, YamlError> {
+    let limits = Limits::default();
+    let text = decode(text.as_bytes(), &limits)?;
+    let document = single_document(&text, &limits)?;
+    match first_empty(&text, document.root(), 0) {
+        Some(fault) => Err(fault.into_error(&text)),
+        None => document.read(),
+    }
+}
+
+/// Finds the first empty value in `node`, whose own key or list entry is at the offset `at`.
+fn first_empty(text: &str, node: &Node<'_>, at: usize) -> Option<Fault> {
+    match &node.value {
+        Value::List(items) => items.iter().enumerate().find_map(|(index, item)| {
+            let fault = first_empty(text, item, item.offset())?;
+            Some(fault.under(format_args!("[{index}]"), item.at))
+        }),
+        Value::Map(members) => members
+            .iter()
+            .filter_map(|(key, value)| {
+                let at = if is_empty(value) {
+                    key_offset(text, key, value)
+                } else {
+                    value.offset()
+                };
+                Some(first_empty(text, value, at)?.under(key, value.at))
+            })
+            .min_by_key(|fault| fault.at),
+        _ => is_empty(node).then(|| Fault::new(0, Problem::EmptySetting).at(at)),
+    }
+}
+
+fn is_empty(node: &Node<'_>) -> bool {
+    node.text().is_some_and(|text| text.trim().is_empty())
+}
+
+fn single_document<'a>(text: &'a str, limits: &Limits) -> Result<Document<'a>, YamlError> {
+    let mut reader = Reader::new(text, limits);
     let Some(first) = reader.next()? else {
         return Err(YamlError {
             line: None,
@@ -31,16 +75,15 @@ pub fn from_str_within<T: DeserializeOwned>(text: &str, limits: &Limits) -> Resu
             problem: Box::new(Problem::NoDocument),
         });
     };
-    if let Some(second) = reader.next()? {
-        let problem = Problem::Other("only one document is wanted here".to_owned());
-        return Err(Fault::new(second.root.at, problem).into_error(&text));
+    while let Some(next) = reader.next()? {
+        // a `---` at the end of the file begins an empty document
+        if next.root.value != Value::Null {
+            let problem = Problem::Other("only one document is wanted here".to_owned());
+            return Err(Fault::new(next.root.at, problem).into_error(text));
+        }
     }
     reader.finish()?;
-    let document = Document {
-        text: &text,
-        tree: first,
-    };
-    document.read()
+    Ok(Document { text, tree: first })
 }
 
 /// The documents of `text`, empty ones left out.
@@ -184,15 +227,45 @@ mod tests {
     }
 
     #[test]
+    fn booleans_may_be_capitalised_and_a_separator_may_end_the_file() {
+        for (text, want) in [("TRUE", true), ("False", false), ("FALSE\n---\n", false)] {
+            let read: Settings = from_str(&format!("\"on\": {text}")).unwrap();
+            assert_eq!(read.on, Some(want));
+        }
+    }
+
+    #[test]
+    fn an_empty_setting_is_an_error_on_the_line_of_its_key() {
+        for (text, line, path) in [
+            ("count: 1\nmode:\n# fast\n\nname: a", 2, "mode"),
+            ("name: mode\nmode:", 2, "mode"),
+            ("more:\n  b:\n  # - x\n  a:\n", 2, "more.b"),
+            ("more:\n  a:\n  - x\n  -\n  - z", 4, "more.a[1]"),
+            ("count: 1\nmode: ~", 2, "mode"),
+            ("count: 1\nname: \"\"", 2, "name"),
+            ("{count: 1,\n more: null}", 2, "more"),
+        ] {
+            let error = settings::<Settings>(text).unwrap_err();
+            assert_eq!(*error.problem, Problem::EmptySetting, "{text}");
+            assert_eq!(
+                (error.line, error.path.as_str()),
+                (Some(line), path),
+                "{text}"
+            );
+        }
+        assert!(settings::<Settings>("more: {a: []}").is_ok());
+    }
+
+    #[test]
     fn says_line_member_and_remedy() {
         for (text, want) in [
             (
                 "\nname: 1.10",
-                "line 2: name: Go reads 1.10 as 1.1; write \"1.10\"",
+                "line 2: name: unquoted, 1.10 is a number; write \"1.10\"",
             ),
             (
                 "name: ~",
-                "line 1: name: Go reads ~ as nothing; write \"~\"",
+                "line 1: name: unquoted, ~ is nothing; write \"~\"",
             ),
             (
                 "name:",
@@ -200,14 +273,17 @@ mod tests {
             ),
             (
                 "count: 010",
-                "line 1: count: Go reads 010 as 8; write 8, or \"010\" if text is meant",
+                "line 1: count: unquoted, 010 is 8; write 8, or \"010\" if text is meant",
             ),
             (
                 "\"on\": no",
-                "line 1: on: Go reads no as false; write false, or \"no\" if text is meant",
+                "line 1: on: unquoted, no is false; write false, or \"no\" if text is meant",
             ),
-            ("on: true", "line 1: Go reads on as true; write \"on\""),
-            ("{a: 1}", "line 1: unknown member \"a\""),
+            ("on: true", "line 1: unquoted, on is true; write \"on\""),
+            (
+                "count: 1\na:\n  # a\n  a: 1",
+                "line 2: unknown member \"a\"; known here: name, count, on, mode, more",
+            ),
             ("name: [x]", "line 1: name: text is wanted, not a list"),
             (
                 "more: {a: [x, {}]}",

@@ -57,37 +57,16 @@ pub(super) struct Tree {
 
 /// The text of a file: UTF-8, or UTF-16 with a byte order mark; without the mark.
 pub(super) fn decode<'a>(bytes: &'a [u8], limits: &Limits) -> Result<Cow<'a, str>, YamlError> {
-    let whole = |problem| YamlError {
-        line: None,
+    let error = |line, problem| YamlError {
+        line,
         path: String::new(),
         problem: Box::new(problem),
     };
     if bytes.len() > limits.bytes {
-        return Err(whole(Problem::TooLong(limits.bytes)));
+        return Err(error(None, Problem::TooLong(limits.bytes)));
     }
-    let wide = |big: bool| -> Result<Cow<'a, str>, YamlError> {
-        let units = bytes[2..].chunks(2).map(|pair| match pair {
-            [a, b] if big => u16::from_be_bytes([*a, *b]),
-            [a, b] => u16::from_le_bytes([*a, *b]),
-            // half a unit: a lone surrogate is refused below
-            _ => 0xD800,
-        });
-        let text: Result<String, _> = char::decode_utf16(units).collect();
-        text.map(Into::into).map_err(|_| whole(Problem::Encoding))
-    };
-    let text = match bytes {
-        [0xFF, 0xFE, ..] => wide(false)?,
-        [0xFE, 0xFF, ..] => wide(true)?,
-        _ => {
-            let bytes = bytes.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(bytes);
-            let text = str::from_utf8(bytes).map_err(|error| {
-                Fault::new(0, Problem::Encoding)
-                    .at(error.valid_up_to())
-                    .into_error(&String::from_utf8_lossy(&bytes[..error.valid_up_to()]))
-            })?;
-            text.into()
-        }
-    };
+    let text = crate::text::unicode(bytes)
+        .map_err(|cause| error(Some(cause.line()), Problem::Encoding))?;
     match first_forbidden(&text) {
         Some((at, c)) => Err(Fault::new(0, Problem::Character(c))
             .at(at)
@@ -117,6 +96,21 @@ fn first_forbidden(text: &str) -> Option<(usize, u32)> {
 /// U+2028 and U+2029 end a line in YAML 1.1 only.
 pub(super) fn line_separators(text: &str) -> usize {
     text.matches(['\u{2028}', '\u{2029}']).count()
+}
+
+/// Returns an offset on the line of `key`, whose `value` may begin several lines below.
+///
+/// Nodes do not store this, because only errors need it and an index has millions of keys.
+pub(super) fn key_offset(text: &str, key: &str, value: &Node<'_>) -> usize {
+    let before = text.get(..value.offset()).unwrap_or_default();
+    let mut start = before.len();
+    for line in before.split_inclusive('\n').rev() {
+        start -= line.len();
+        if !line.trim_start().starts_with('#') && line.contains(key) {
+            return start;
+        }
+    }
+    value.offset()
 }
 
 /// Key and value of the members of a map.
@@ -539,7 +533,7 @@ pub(super) fn raw_scalar(text: &str, at: u32) -> &str {
 }
 
 impl Fault {
-    fn at(mut self, at: usize) -> Fault {
+    pub(super) fn at(mut self, at: usize) -> Fault {
         self.at = Some(u32::try_from(at).unwrap_or(u32::MAX));
         self
     }
