@@ -56,6 +56,8 @@ impl CommandError {
     pub fn io(message: impl Into<String>, source: std::io::Error) -> CommandError {
         let kind = match source.kind() {
             std::io::ErrorKind::NotFound => Kind::NotFound,
+            // a file over its limit is nearly always the wrong file
+            std::io::ErrorKind::FileTooLarge => Kind::Usage,
             _ => Kind::Failed,
         };
         CommandError::new(kind, message).because(source)

@@ -1,12 +1,13 @@
 //! Passphrases of private keys: asked on the terminal, or read from the file that
 //! `KUBEPKG_KEY_PASSPHRASE_FILE` names. They are never flags: those show in process lists.
 
-use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-use kubepkg_core::keys::MAX_PASSPHRASE;
+use kubepkg_core::keys::{MAX_PASSPHRASE, PrivateKey};
+use kubepkg_core::text;
 use zeroize::Zeroizing;
 
+use crate::cli::bad_key;
 use crate::error::CommandError;
 use crate::places;
 use crate::printer::Printer;
@@ -14,18 +15,32 @@ use crate::printer::Printer;
 /// The variable that names a file with a passphrase.
 pub const VARIABLE: &str = "KUBEPKG_KEY_PASSPHRASE_FILE";
 
-/// The passphrase that opens the key called `key`.
-pub fn of_key(key: &str, printer: &Printer) -> Result<Zeroizing<String>, CommandError> {
-    match file() {
-        Some(file) => read(&file, printer),
-        None => ask(&format!("passphrase of {key}: ")),
-    }
+/// Largest passphrase file: the longest passphrase in UTF-16, with room for line ends.
+const MAX_FILE: u64 = 4 * MAX_PASSPHRASE as u64;
+
+/// Decrypts the private key `pem`, which was read from `source`.
+pub fn open_key(pem: &str, source: &Path, printer: &Printer) -> Result<PrivateKey, CommandError> {
+    let open = |passphrase: &str| PrivateKey::from_encrypted_pem(pem, passphrase);
+    let key = match file() {
+        None => open(&ask(&format!("passphrase of {}: ", source.display()))?),
+        Some(file) => {
+            let bytes = read(&file, printer)?;
+            let passphrase = decode(&bytes, &file)?;
+            // OpenSSL and earlier releases count a byte order mark as part of the passphrase.
+            let verbatim = str::from_utf8(&bytes).map_or(passphrase.as_str(), without_line_end);
+            [passphrase.trim_end(), verbatim]
+                .into_iter()
+                .filter(|other| *other != *passphrase)
+                .fold(open(&passphrase), |key, other| key.or_else(|_| open(other)))
+        }
+    };
+    key.map_err(|error| bad_key(source, error))
 }
 
 /// The passphrase a new key is put under; asked twice, as nobody sees what is typed.
 pub fn of_new_key(key: &str, printer: &Printer) -> Result<Zeroizing<String>, CommandError> {
     if let Some(file) = file() {
-        return read(&file, printer);
+        return decode(&read(&file, printer)?, &file);
     }
     let passphrase = ask(&format!("passphrase for {key}: "))?;
     if passphrase.is_empty() {
@@ -42,8 +57,7 @@ fn file() -> Option<PathBuf> {
     places::variable(VARIABLE).map(PathBuf::from)
 }
 
-/// Reads a passphrase; one line end after it is not part of it.
-fn read(file: &Path, printer: &Printer) -> Result<Zeroizing<String>, CommandError> {
+fn read(file: &Path, printer: &Printer) -> Result<Zeroizing<Vec<u8>>, CommandError> {
     use std::os::unix::fs::PermissionsExt as _;
     let failed = |error| CommandError::io("cannot read the passphrase", error).at(file.display());
     let open = std::fs::File::open(file).map_err(failed)?;
@@ -54,17 +68,28 @@ fn read(file: &Path, printer: &Printer) -> Result<Zeroizing<String>, CommandErro
             file.display()
         ));
     }
-    // room for a line end, and one byte more to see that there is more
-    let limit = MAX_PASSPHRASE as u64 + 3;
-    let mut text = Zeroizing::new(String::with_capacity(MAX_PASSPHRASE + 4));
-    open.take(limit).read_to_string(&mut text).map_err(failed)?;
-    let kept = text.strip_suffix('\n').unwrap_or(&text);
-    let kept = kept.strip_suffix('\r').unwrap_or(kept);
+    text::read_bytes(open, MAX_FILE)
+        .map(Zeroizing::new)
+        .map_err(failed)
+}
+
+/// Returns the passphrase in `bytes`. One line end after it is not part of it.
+fn decode(bytes: &[u8], file: &Path) -> Result<Zeroizing<String>, CommandError> {
+    let text = text::decode(bytes).map_err(|error| {
+        CommandError::io("cannot read the passphrase", error.into()).at(file.display())
+    })?;
+    let text = Zeroizing::new(text.into_owned());
+    let kept = without_line_end(&text);
     if kept.is_empty() || kept.len() > MAX_PASSPHRASE {
         let wrong = format!("a passphrase has 1 to {MAX_PASSPHRASE} bytes");
         return Err(CommandError::usage(wrong).at(file.display()));
     }
     Ok(Zeroizing::new(kept.to_owned()))
+}
+
+fn without_line_end(text: &str) -> &str {
+    let text = text.strip_suffix('\n').unwrap_or(text);
+    text.strip_suffix('\r').unwrap_or(text)
 }
 
 fn ask(prompt: &str) -> Result<Zeroizing<String>, CommandError> {
@@ -80,13 +105,9 @@ fn ask(prompt: &str) -> Result<Zeroizing<String>, CommandError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::Talk;
 
     fn read_text(text: &[u8]) -> Result<String, CommandError> {
-        let file = tempfile::NamedTempFile::new().unwrap();
-        std::fs::write(file.path(), text).unwrap();
-        let printer = Printer::new(&Talk::default());
-        read(file.path(), &printer).map(|passphrase| passphrase.to_string())
+        decode(text, Path::new("passphrase")).map(|passphrase| passphrase.to_string())
     }
 
     #[test]
@@ -95,6 +116,7 @@ mod tests {
             (&b"word"[..], "word"),
             (b"word\n", "word"),
             (b"word\r\n", "word"),
+            (b"\xEF\xBB\xBFword\r\n", "word"),
             (b"word\n\n", "word\n"),
             (b" two words \n", " two words "),
         ] {

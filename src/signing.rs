@@ -74,8 +74,7 @@ impl Signers {
     fn add(&mut self, place: &Path, pem: &str, printer: &Printer) -> Result<(), CommandError> {
         let wrong = |error| bad_key(place, error);
         let key = if PrivateKey::is_encrypted(pem) {
-            let passphrase = passphrase::of_key(&place.display().to_string(), printer)?;
-            PrivateKey::from_encrypted_pem(pem, &passphrase).map_err(wrong)?
+            passphrase::open_key(pem, place, printer)?
         } else {
             PrivateKey::from_pem(pem).map_err(wrong)?
         };

@@ -5,6 +5,7 @@
 //! DER form, as the existing program computes it.
 
 mod encrypted;
+mod pem;
 
 use std::fmt;
 
@@ -98,8 +99,8 @@ impl PublicKey {
         if text.contains("PRIVATE KEY-----") {
             return Err(KeyError::PrivateGiven);
         }
-        let key =
-            VerifyingKey::from_public_key_pem(text.trim()).map_err(|_| KeyError::NotPublic)?;
+        let key = VerifyingKey::from_public_key_pem(&pem::block(text))
+            .map_err(|_| KeyError::NotPublic)?;
         if key.is_weak() {
             return Err(KeyError::Weak);
         }
@@ -156,7 +157,7 @@ impl PrivateKey {
         if PrivateKey::is_encrypted(text) {
             return Err(KeyError::Encrypted);
         }
-        SigningKey::from_pkcs8_pem(text.trim())
+        SigningKey::from_pkcs8_pem(&pem::block(text))
             .map(PrivateKey)
             .map_err(|_| KeyError::NotPrivate)
     }

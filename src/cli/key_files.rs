@@ -19,14 +19,6 @@ pub fn bad_key(file: &Path, error: KeyError) -> CommandError {
 
 /// The text of a key file, which is never large.
 pub fn read_key_file(file: &Path) -> Result<String, CommandError> {
-    use std::io::Read as _;
-    let failed = |error| CommandError::io("cannot read the key", error).at(file.display());
-    let mut text = String::new();
-    std::fs::File::open(file)
-        .and_then(|f| f.take(MAX_KEY_FILE + 1).read_to_string(&mut text))
-        .map_err(failed)?;
-    if text.len() as u64 > MAX_KEY_FILE {
-        return Err(CommandError::usage("this file is too large to be a key").at(file.display()));
-    }
-    Ok(text)
+    kubepkg_core::text::read_file(file, MAX_KEY_FILE)
+        .map_err(|error| CommandError::io("cannot read the key", error).at(file.display()))
 }

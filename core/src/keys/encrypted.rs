@@ -36,7 +36,7 @@ const BEGIN: &str = "-----BEGIN ENCRYPTED PRIVATE KEY-----";
 impl PrivateKey {
     /// Whether this PEM text is a private key under a passphrase.
     pub fn is_encrypted(pem: &str) -> bool {
-        pem.trim_start().starts_with(BEGIN)
+        super::pem::block(pem).starts_with(BEGIN)
     }
 
     /// Reads a PEM text of a key under `passphrase`.
@@ -45,8 +45,9 @@ impl PrivateKey {
     /// [`KeyError::Passphrase`] when the passphrase is another one. The cost the file asks for
     /// is checked before any of it is spent ([`KeyError::Cost`]).
     pub fn from_encrypted_pem(pem: &str, passphrase: &str) -> Result<PrivateKey, KeyError> {
+        let block = super::pem::block(pem);
         let (label, der) =
-            pkcs8::SecretDocument::from_pem(pem.trim()).map_err(|_| KeyError::NotPrivate)?;
+            pkcs8::SecretDocument::from_pem(&block).map_err(|_| KeyError::NotPrivate)?;
         if label != EncryptedPrivateKeyInfoOwned::PEM_LABEL {
             return Err(KeyError::NotPrivate);
         }
