@@ -7,7 +7,8 @@ use std::time::{Duration, Instant};
 
 use kubepkg_core::api::{PackageSourceSpec, Requirement, Variant};
 use kubepkg_core::index::{Index, IndexPackage, IndexVersion};
-use kubepkg_core::resolve::state::State;
+use kubepkg_core::plan::{Action, Plan};
+use kubepkg_core::resolve::state::{InstalledPackage, State};
 use kubepkg_core::resolve::{Install, Pack, Request, ResolveError, install, pack};
 use kubepkg_core::select::{Catalog, Source};
 
@@ -91,6 +92,32 @@ fn chain(length: usize, last: &str) -> Catalog {
 fn ten_thousand_chained_requirements_are_followed() {
     let catalog = chain(10_000, "");
     assert_eq!(resolved(&catalog, &requests(["p0".to_owned()])), Ok(10_000));
+}
+
+#[test]
+fn an_upgrade_of_twenty_thousand_requested_packages_is_planned() {
+    let names: Vec<String> = (0..20_000).map(|n| format!("p{n}")).collect();
+    let base = ("base".to_owned(), vec![spec("1.0.0", &[])]);
+    let dependent = |name: &String| (name.clone(), vec![spec("1.1.0", &[("base", "")])]);
+    let catalog = catalog(names.iter().map(dependent).chain([base]));
+    let mut state = State::default();
+    for name in &names {
+        let installed = InstalledPackage {
+            name: name.clone(),
+            version: "1.0.0".to_owned(),
+            ..InstalledPackage::default()
+        };
+        state.packages.insert(name.clone(), installed);
+    }
+    let requests = requests(names);
+    let begun = Instant::now();
+    let resolution = install(&catalog, &Install::new(&requests, &state)).unwrap();
+    let counts = Plan::of(&resolution, &state).counts();
+    assert!(begun.elapsed() < BOUND, "took {:?}", begun.elapsed());
+    assert_eq!(
+        counts,
+        [(Action::Install, 1), (Action::Upgrade, 20_000)].into()
+    );
 }
 
 #[test]

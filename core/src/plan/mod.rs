@@ -70,9 +70,11 @@ impl Plan {
     /// What `resolution` means for a cluster that holds `state`.
     pub fn of(resolution: &Resolution<'_>, state: &State) -> Plan {
         let mut changes: BTreeMap<&str, Change> = BTreeMap::new();
+        let mut passed_values = note::passed_values(resolution, state);
         for chosen in &resolution.packages {
             let installed = state.packages.get(&chosen.name);
-            changes.insert(&chosen.name, change(resolution, state, chosen, installed));
+            let passed = passed_values.remove(&chosen.name).unwrap_or_default();
+            changes.insert(&chosen.name, change(chosen, installed, passed));
         }
         for stays in &resolution.stays {
             if let Some(installed) = state.packages.get(&stays.name) {
@@ -120,10 +122,9 @@ fn at(installed: &InstalledPackage) -> At {
 }
 
 fn change(
-    resolution: &Resolution<'_>,
-    state: &State,
     chosen: &Chosen<'_>,
     installed: Option<&InstalledPackage>,
+    passed_values: Vec<Note>,
 ) -> Change {
     let from = installed.map(at);
     let to = At {
@@ -133,7 +134,7 @@ fn change(
     };
     let action = Action::between(from.as_ref(), &to);
     Change {
-        notes: note::notes(resolution, state, chosen, installed, action),
+        notes: note::notes(chosen, installed, action, passed_values),
         action,
         package: chosen.name.clone(),
         from,

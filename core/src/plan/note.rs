@@ -11,6 +11,7 @@ use crate::api::{PolicyRule, Requirement, Variant};
 use crate::index::IndexVersion;
 use crate::resolve::state::{InstalledPackage, State};
 use crate::resolve::{Chosen, Resolution};
+use crate::text::one_line;
 use crate::time::Time;
 use crate::version::Version;
 
@@ -182,9 +183,9 @@ impl fmt::Display for Note {
                 reason,
                 replacement,
             } => {
-                write!(f, "WITHDRAWN since {since}: {reason}")?;
+                write!(f, "WITHDRAWN since {since}: {}", one_line(reason))?;
                 match replacement {
-                    Some(version) => write!(f, "; use {version}"),
+                    Some(version) => write!(f, "; use {}", one_line(version)),
                     None => Ok(()),
                 }
             }
@@ -216,11 +217,10 @@ pub(super) fn withdrawn(listed: &IndexVersion) -> Option<Note> {
 
 /// The notes on one chosen package; those on what it does only where something changes.
 pub(super) fn notes(
-    resolution: &Resolution<'_>,
-    state: &State,
     chosen: &Chosen<'_>,
     installed: Option<&InstalledPackage>,
     action: Action,
+    passed_values: Vec<Note>,
 ) -> Vec<Note> {
     let spec = chosen.listed.spec();
     let mut notes: Vec<Note> = withdrawn(chosen.listed).into_iter().collect();
@@ -273,7 +273,7 @@ pub(super) fn notes(
             notes.push(Note::NotRollbackSafe);
         }
     }
-    notes.extend(passed(resolution, state, &chosen.name));
+    notes.extend(passed_values);
     notes
 }
 
@@ -307,13 +307,16 @@ pub(super) fn variant<'c>(chosen: &Chosen<'c>) -> Option<&'c Variant> {
     variants.iter().rfind(|variant| variant.name == *name)
 }
 
-/// The values that packages of the set, and installed ones that stay, pass to `package`.
-fn passed(resolution: &Resolution<'_>, state: &State, package: &str) -> Vec<Note> {
-    let mut notes = Vec::new();
+/// The values that chosen and remaining packages pass on, by the package that receives them.
+pub(super) fn passed_values(
+    resolution: &Resolution<'_>,
+    state: &State,
+) -> BTreeMap<String, Vec<Note>> {
+    let mut notes: BTreeMap<String, Vec<Note>> = BTreeMap::new();
     let mut note = |by: String, requires: &[Requirement]| {
-        let to_it = requires.iter().filter(|r| r.package == package);
-        for requirement in to_it.filter(|r| !r.values.is_empty()) {
-            notes.push(Note::PassedValues {
+        for requirement in requires.iter().filter(|r| !r.values.is_empty()) {
+            let received = notes.entry(requirement.package.clone()).or_default();
+            received.push(Note::PassedValues {
                 by: by.clone(),
                 values: requirement.values.clone(),
             });
@@ -325,14 +328,7 @@ fn passed(resolution: &Resolution<'_>, state: &State, package: &str) -> Vec<Note
             note(by, &variant.requires);
         }
     }
-    let changing = |name: &String| {
-        resolution
-            .packages
-            .iter()
-            .any(|chosen| chosen.name == *name)
-            || resolution.removed.contains(name)
-    };
-    for installed in state.packages.values().filter(|i| !changing(&i.name)) {
+    for installed in resolution.untouched(state) {
         let by = format!("{} {} (installed)", installed.name, installed.version);
         note(by, &installed.requires);
     }

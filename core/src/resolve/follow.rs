@@ -22,6 +22,8 @@ pub(super) type Set = BTreeMap<Rc<str>, Item>;
 pub(super) struct Followed {
     /// The packages that are there for a reason, with all reasons, in the order met.
     pub(super) why: BTreeMap<Rc<str>, Vec<Origin>>,
+    /// The entries of `why` as a set: thousands of packages may require the same one.
+    recorded: BTreeSet<(Rc<str>, Origin)>,
     /// Packages that are needed, but in a variant that nobody reached asks for.
     pub(super) blocked: BTreeSet<Rc<str>>,
     /// Packages that are the only one to offer something needed.
@@ -112,9 +114,8 @@ impl Followed {
     }
 
     fn because(&mut self, package: &Rc<str>, by: Origin) {
-        let why = self.why.entry(Rc::clone(package)).or_default();
-        if !why.contains(&by) {
-            why.push(by);
+        if self.recorded.insert((Rc::clone(package), by.clone())) {
+            self.why.entry(Rc::clone(package)).or_default().push(by);
         }
     }
 

@@ -105,7 +105,7 @@ fn other_variants(
     by: &Origin,
     model: &Model<'_, '_>,
 ) -> Option<String> {
-    let (constraint, _) = match wanted.strip_prefix("variant ") {
+    let (constraint, variant) = match wanted.strip_prefix("variant ") {
         Some(variant) => ("", variant),
         None => wanted.split_once(" in variant ")?,
     };
@@ -117,6 +117,9 @@ fn other_variants(
     let variants = variants_there(model, package, &rule);
     if variants.is_empty() || !by.is_requested() {
         return None;
+    }
+    if constraint.is_empty() && Constraint::parse(variant).is_ok() {
+        return Some(format!("for a version write {package}@{variant}"));
     }
     let at = match constraint {
         "" => String::new(),

@@ -1,7 +1,7 @@
 //! Installing: what the chosen releases and the installed packages that stay require of each
 //! other and of the cluster.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::rc::Rc;
 
 use super::model::{Model, Needs};
@@ -58,8 +58,8 @@ impl<'a> Install<'a> {
         }
     }
 
-    pub(super) fn requests_package(&self, package: &str) -> bool {
-        self.requests.iter().any(|r| r.name.as_str() == package)
+    pub(super) fn requested_names(&self) -> HashSet<&'a str> {
+        self.requests.iter().map(|r| r.name.as_str()).collect()
     }
 
     pub(super) fn removes(&self, package: &str) -> bool {
@@ -174,11 +174,7 @@ impl<'a> Install<'a> {
     /// Requires one of those that offer `capability`: installed ones before others, then by
     /// name, each only in versions that really offer it.
     fn capability_need(&self, model: &Model<'_, '_>, capability: &str, needs: &mut Needs) {
-        let installed = self.state.packages.values();
-        let installed: BTreeSet<&str> = installed
-            .filter(|i| i.offers(capability))
-            .map(|i| i.name.as_str())
-            .collect();
+        let installed: BTreeSet<&str> = model.lookup.providers(capability).collect();
         let others: BTreeSet<&str> = model.world.providers(capability).into_iter().collect();
         let providers = installed.iter().chain(others.difference(&installed));
         let rule = Rule::Offers(capability.into());
@@ -227,32 +223,19 @@ impl<'a> Install<'a> {
                 false => Standing::Unwanted,
             };
             stand(model, item, (*conflict).into(), standing, needs);
-            leaving.extend(self.installed_that(package, |i| i.offers(conflict)));
+            leaving.extend(model.lookup.providers(conflict));
         }
         for capability in provides.difference(&declared) {
             stand(model, item, (*capability).into(), Standing::Shared, needs);
         }
-        leaving.extend(self.installed_that(package, |i| {
-            let mut declared = i.conflicts.iter().map(String::as_str);
-            declared.any(|c| c == package.as_ref() || provides.contains(c))
-        }));
+        for name in provides.iter().chain([&package.as_ref()]) {
+            leaving.extend(model.lookup.conflicting(name));
+        }
+        leaving.remove(package.as_ref());
         for other in leaving {
             let set = model.package_set(&other.into(), Rule::Changes);
             needs.constraints.push(set);
         }
-    }
-
-    fn installed_that<'s>(
-        &'s self,
-        package: &'s str,
-        test: impl Fn(&InstalledPackage) -> bool + 's,
-    ) -> impl Iterator<Item = &'s str> {
-        let others = self
-            .state
-            .packages
-            .values()
-            .filter(move |i| i.name != package);
-        others.filter(move |i| test(i)).map(|i| i.name.as_str())
     }
 
     /// What an installed package that stays still requires: whatever of its requirements

@@ -23,6 +23,7 @@ mod ground;
 mod help;
 mod install;
 mod knowledge;
+mod lookup;
 mod model;
 mod origin;
 mod pack;
@@ -65,8 +66,9 @@ pub fn install<'c>(
     catalog: &'c Catalog,
     install: &Install<'c>,
 ) -> Result<Resolution<'c>, ResolveError> {
+    let requested = install.requested_names();
     for package in install.remove {
-        if install.requests_package(package.as_str()) {
+        if requested.contains(package.as_str()) {
             return Err(ResolveError::AskedAndRemoved(package.to_string()));
         }
         if !install.state.packages.contains_key(package.as_str()) {
@@ -88,14 +90,19 @@ const MAX_HELD_BACK: usize = 8;
 /// Says of requested packages why not their newest version is taken, where the call would
 /// take it: something else holds it back.
 fn held_back(world: &World<'_>, install: &Install<'_>, resolution: &mut Resolution<'_>) {
+    let mut requested: BTreeMap<&str, Vec<_>> = BTreeMap::new();
+    for request in install.requests {
+        let constraints = requested.entry(request.name.as_str()).or_default();
+        constraints.push(request.constraint.as_ref());
+    }
     let mut asked = 0;
     for chosen in &mut resolution.packages {
-        let requests = install.requests.iter();
-        let requests = requests.filter(|r| r.name.as_str() == chosen.name);
-        let constraints: Vec<_> = requests.map(|r| r.constraint.as_ref()).collect();
-        if constraints.is_empty() || asked == MAX_HELD_BACK {
-            continue;
+        if asked == MAX_HELD_BACK {
+            break;
         }
+        let Some(constraints) = requested.get(chosen.name.as_str()) else {
+            continue;
+        };
         let fits = |version: &Version| {
             constraints
                 .iter()

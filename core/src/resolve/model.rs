@@ -14,6 +14,7 @@ use resolvo::{
 
 use super::install::Install;
 use super::knowledge::Knowledge;
+use super::lookup::Lookup;
 use super::pack::Pack;
 use super::request::Request;
 use super::terms::{Item, Name, Rule, Standing, Terms};
@@ -35,6 +36,7 @@ pub(super) struct Model<'a, 'c> {
     pub(super) world: &'a World<'c>,
     pub(super) goal: Goal<'a>,
     pub(super) terms: Terms,
+    pub(super) lookup: Lookup<'a>,
     knowledge: &'a RefCell<Knowledge>,
 }
 
@@ -72,6 +74,10 @@ impl<'a, 'c> Model<'a, 'c> {
             world,
             goal,
             terms: Terms::default(),
+            lookup: match goal {
+                Goal::Install(install) => Lookup::new(install),
+                Goal::Pack(_) => Lookup::default(),
+            },
             knowledge,
         }
     }
@@ -154,7 +160,7 @@ impl<'a, 'c> Model<'a, 'c> {
             (0..releases.len()).for_each(add);
             return items;
         };
-        if install.requests_package(package) {
+        if self.lookup.is_requested(package) {
             (0..releases.len()).for_each(add);
             items.push(Item::Stays(Rc::clone(package)));
         } else {

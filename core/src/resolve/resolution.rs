@@ -116,6 +116,21 @@ pub struct Resolution<'c> {
     pub breaks: Vec<Breaks>,
 }
 
+impl Resolution<'_> {
+    /// The packages of `state` that are neither chosen anew nor removed.
+    pub(crate) fn untouched<'a>(
+        &'a self,
+        state: &'a State,
+    ) -> impl Iterator<Item = &'a InstalledPackage> {
+        let chosen = self.packages.iter().map(|chosen| &chosen.name);
+        let touched: BTreeSet<&String> = chosen.chain(&self.removed).collect();
+        state
+            .packages
+            .values()
+            .filter(move |package| !touched.contains(&package.name))
+    }
+}
+
 fn chosen<'c>(
     package: &Rc<str>,
     release: &Selection<'c>,
@@ -295,11 +310,7 @@ fn breaks(install: &Install<'_>, resolution: &Resolution<'_>) -> Vec<Breaks> {
     }
     let afterwards = Install::new(&[], &after);
     let mut found = BTreeSet::new();
-    for package in install.state.packages.values() {
-        let changes = resolution.packages.iter().any(|c| c.name == package.name);
-        if changes || resolution.removed.contains(&package.name) {
-            continue;
-        }
+    for package in resolution.untouched(install.state) {
         for requirement in package.requires.iter().filter(|r| !r.optional) {
             if install.holds(package, requirement) && !afterwards.holds(package, requirement) {
                 found.insert(Breaks {

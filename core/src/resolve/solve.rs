@@ -237,11 +237,12 @@ fn displaced(world: &World<'_>, goal: Goal<'_>, knowledge: &Knowledge, set: &Set
     let Goal::Install(install) = goal else {
         return Vec::new();
     };
+    let requested = install.requested_names();
     let mut changed: BTreeSet<&str> = set
         .iter()
         .filter(|(_, item)| matches!(item, Item::Release(..)))
         .map(|(package, _)| package.as_ref())
-        .filter(|package| is_installed(goal, package) && !install.requests_package(package))
+        .filter(|package| is_installed(goal, package) && !requested.contains(package))
         .collect();
     if changed.is_empty() {
         return Vec::new();
