@@ -4,6 +4,7 @@ use std::fmt;
 use std::io::{self, IsTerminal, Write};
 
 use indicatif::{MultiProgress, ProgressDrawTarget};
+use kubepkg_core::text::{acts_on_terminal, one_line};
 use serde::Serialize;
 
 use crate::cli::{ColorChoice, LogFormat, Talk};
@@ -80,9 +81,8 @@ impl Printer {
 
     /// Writes the answer as JSON to stdout.
     pub fn answer_json(&self, value: &impl Serialize) -> anyhow::Result<()> {
-        let mut text = serde_json::to_vec_pretty(value)?;
-        text.push(b'\n');
-        self.raw_answer(&text)
+        let text = printable_json(&serde_json::to_string_pretty(value)?) + "\n";
+        self.raw_answer(text.as_bytes())
     }
 
     /// Writes bytes to stdout as they are.
@@ -109,24 +109,30 @@ impl Printer {
 
     /// Says what the user should know even with `--quiet`.
     pub fn warn(&self, text: &str) {
-        let label = self.painted("warning:", "33");
-        self.talk(&format!("{label} {}", printable(text)));
+        self.labelled("warning", "33", text);
     }
 
     /// Tells of a failure.
     pub fn report(&self, report: &Report, json: bool) {
         if json && let Ok(text) = serde_json::to_string(report) {
-            return self.talk(&text);
+            return self.talk(&printable_json(&text));
         }
         for (label, text) in report.lines() {
             let color = if label == "error" { "31;1" } else { "1" };
-            let label = self.painted(&format!("{label}:"), color);
-            // a text of several lines stays under its label
-            self.talk(&format!(
-                "{label} {}",
-                printable(text).replace('\n', "\n  ")
-            ));
+            match label {
+                "where" => self.labelled(label, color, &one_line(text)),
+                _ => self.labelled(label, color, text),
+            }
         }
+    }
+
+    /// Further lines are indented, so that only real labels begin a line.
+    fn labelled(&self, label: &str, color: &str, text: &str) {
+        let label = self.painted(&format!("{label}:"), color);
+        self.talk(&format!(
+            "{label} {}",
+            printable(text).replace('\n', "\n  ")
+        ));
     }
 
     fn painted(&self, text: &str, code: &str) -> String {
@@ -152,8 +158,21 @@ pub fn printable(text: &str) -> String {
     for c in text.trim_end_matches('\n').chars() {
         match c {
             '\n' | '\t' => out.push(c),
-            c if c.is_control() => out.extend(c.escape_debug()),
+            c if acts_on_terminal(c) => out.extend(c.escape_debug()),
             c => out.push(c),
+        }
+    }
+    out
+}
+
+/// The same JSON, with `\u` escapes for what JSON allows in strings but a terminal would obey.
+fn printable_json(json: &str) -> String {
+    let mut out = String::with_capacity(json.len());
+    for c in json.chars() {
+        if c > '~' && acts_on_terminal(c) {
+            out.push_str(&format!("\\u{:04x}", u32::from(c)));
+        } else {
+            out.push(c);
         }
     }
     out
@@ -208,6 +227,10 @@ impl Write for LogWriter {
     }
 }
 
+/// A longer cell is printed whole, but does not widen its column for the other rows. A reference
+/// with tag and digest fits.
+const MAX_COLUMN_WIDTH: usize = 200;
+
 /// Rows as columns two spaces apart, with an upper-case heading.
 pub fn table(heading: &[&str], rows: &[Vec<String>]) -> String {
     let mut widths: Vec<usize> = heading.iter().map(|cell| cell.len()).collect();
@@ -215,13 +238,16 @@ pub fn table(heading: &[&str], rows: &[Vec<String>]) -> String {
         .iter()
         .map(|row| {
             row.iter()
-                .map(|cell| printable(cell).replace('\n', " "))
+                .map(|cell| printable(cell).replace(['\n', '\t'], " "))
                 .collect()
         })
         .collect();
     for row in &rows {
         for (width, cell) in widths.iter_mut().zip(row) {
-            *width = (*width).max(cell.chars().count());
+            let length = cell.chars().count();
+            if length <= MAX_COLUMN_WIDTH {
+                *width = length.max(*width);
+            }
         }
     }
     let line = |cells: &mut dyn Iterator<Item = &str>| {
@@ -252,6 +278,16 @@ mod tests {
         assert_eq!(
             table(&["NAME", "VERSION"], &rows),
             "NAME          VERSION\nweb           1.0\ncert-manager  1.21.2"
+        );
+    }
+
+    #[test]
+    fn a_very_long_cell_is_printed_and_leaves_other_rows_narrow() {
+        let long = "x".repeat(70_000);
+        let rows = [[long.as_str(), "1"], ["web", "2"]].map(|row| row.map(String::from).to_vec());
+        assert_eq!(
+            table(&["NAME", "N"], &rows),
+            format!("NAME  N\n{long}  1\nweb   2")
         );
     }
 
