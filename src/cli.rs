@@ -1,11 +1,12 @@
 //! The command line: verbs, flags and what they mean. No file is touched here.
-//!
-//! Source: design page "command". A verb not built yet is absent, never a stub.
 
 mod environment;
 mod flags;
+mod hints;
+mod home;
 mod key_files;
 mod layers;
+mod refused;
 mod requests;
 mod settings_file;
 mod sources;
@@ -13,23 +14,21 @@ mod trust;
 
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
-use std::process::ExitCode;
 
 use clap::error::ErrorKind;
 use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 pub use environment::Environment;
 pub use flags::{ColorChoice, Format, Jobs, LogFormat, Reach, Reporting, Talk};
+use hints::HintFilter;
 pub use key_files::{bad_key, read_key_file, read_public_key};
+use refused::Refused;
 pub use requests::package_request;
 use settings_file::SettingsFile;
 pub use sources::{Chosen, Sources, has_unused_parts, repository_url};
 pub use trust::{AsOf, BundleKeys, Trust, read_trust_file};
 
 use crate::commands;
-use crate::error::CommandError;
-use crate::printer::Printer;
-use crate::report::Report;
 
 /// Package management for Kubernetes that works behind an air gap.
 ///
@@ -40,7 +39,6 @@ use crate::report::Report;
 #[command(
     name = "kubepkg",
     version,
-    disable_help_subcommand = true,
     propagate_version = false,
     after_help = "Every flag can be set as KUBEPKG_<FLAG>, e.g. KUBEPKG_STORE=/srv/mirror \
                   (lists by comma), except flags that weaken a check or overwrite. A flag on the \
@@ -57,6 +55,9 @@ pub struct Cli {
     /// What to do.
     #[command(subcommand)]
     pub verb: Verb,
+    /// Fits hints to the flags of this verb.
+    #[arg(skip)]
+    pub hints: HintFilter,
 }
 
 /// The verbs, grouped by what they work on.
@@ -261,27 +262,12 @@ impl Verb {
     }
 }
 
-/// A command line that was not accepted, or one that only asks for help.
-#[derive(Debug)]
-pub struct Refused {
-    error: clap::Error,
-    /// What is wrong lies in a file of settings, not in the call.
-    settings: Option<Box<CommandError>>,
-    json: bool,
-    /// Variables that took part; a bad value may come from them.
-    variables: Vec<&'static str>,
-}
-
 impl Cli {
     /// Reads a command line; the environment fills in flags that are not given.
     pub fn read(arguments: &[OsString], environment: &Environment) -> Result<Cli, Refused> {
-        let mut command = environment.apply(Cli::command()).color(color_of(arguments));
-        let refused = |error| Refused {
-            error,
-            settings: None,
-            json: asks_for_json(arguments),
-            variables: environment.variables_set(),
-        };
+        let root = home::expand_paths(Cli::command());
+        let mut command = environment.apply(root.clone()).color(color_of(arguments));
+        let refused = |error| Refused::new(error, arguments, environment.variables_set());
         if arguments.iter().any(|text| is_secret(text)) || environment.any(is_secret) {
             // no part of it may come into a message, so nothing more is looked at
             let text = "a private key is given in place of the name of a file or variable; \
@@ -298,8 +284,8 @@ impl Cli {
         };
         let below = |environment: &Environment, file: Option<&SettingsFile>| {
             let whole = match file {
-                Some(file) => file.apply(Cli::command()),
-                None => Cli::command(),
+                Some(file) => file.apply(root.clone()),
+                None => root.clone(),
             };
             environment.apply(whole).color(color_of(arguments))
         };
@@ -316,76 +302,16 @@ impl Cli {
             let command = below(&variables, file.as_ref());
             matches = command.try_get_matches_from(arguments).map_err(refused)?;
         }
-        Cli::from_arg_matches(&matches).map_err(refused)
+        Ok(Cli {
+            hints: HintFilter::new(&root, &matches),
+            ..Cli::from_arg_matches(&matches).map_err(refused)?
+        })
     }
 }
 
 /// Whether this is the text of a private key.
 fn is_secret(text: &OsStr) -> bool {
     text.to_string_lossy().contains("PRIVATE KEY-----")
-}
-
-impl Refused {
-    /// Shows help on stdout, everything else on stderr, and gives the exit code.
-    pub fn print(self) -> ExitCode {
-        if let Some(error) = self.settings {
-            let report = Report::of(&(*error).into());
-            Printer::new(&Talk::default()).report(&report, self.json);
-            return ExitCode::from(report.exit);
-        }
-        match self.error.kind() {
-            ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => {
-                // a reader that closes the pipe after the first page has seen enough
-                let _ = self.error.print();
-                return ExitCode::SUCCESS;
-            }
-            _ => {}
-        }
-        let hint = self.hint();
-        let report = Report::usage(one_line(&self.error), hint);
-        let printer = Printer::new(&Talk::default());
-        if self.json {
-            printer.report(&report, true);
-        } else {
-            // stderr is all there is to write to
-            let _ = self.error.print();
-            if let Some(hint) = &report.hint {
-                printer.warn(hint);
-            }
-        }
-        ExitCode::from(report.exit)
-    }
-
-    fn hint(&self) -> Option<String> {
-        let bad_value = matches!(
-            self.error.kind(),
-            ErrorKind::InvalidValue | ErrorKind::ValueValidation | ErrorKind::ArgumentConflict
-        );
-        (bad_value && !self.variables.is_empty()).then(|| {
-            format!(
-                "these variables are set and count as flags: {}",
-                self.variables.join(", ")
-            )
-        })
-    }
-}
-
-/// The message of the parser without its label, usage and tips.
-fn one_line(error: &clap::Error) -> String {
-    let text = error.render().to_string();
-    let message = text.split("\n\n").next().unwrap_or_default();
-    let message = message.strip_prefix("error: ").unwrap_or(message);
-    message.split_whitespace().collect::<Vec<_>>().join(" ")
-}
-
-/// Whether `-o json` stands on a command line that could not be parsed.
-fn asks_for_json(arguments: &[OsString]) -> bool {
-    let text = |at: usize| arguments.get(at).and_then(|a| a.to_str());
-    (0..arguments.len()).any(|at| match text(at) {
-        Some("-o" | "--output") => text(at + 1) == Some("json"),
-        Some("-ojson" | "-o=json" | "--output=json") => true,
-        _ => false,
-    })
 }
 
 /// `--color` of a command line that is not parsed yet.
@@ -515,17 +441,5 @@ mod tests {
         )
         .unwrap_err();
         assert!(refused.hint().unwrap().contains("KUBEPKG_JOBS"));
-    }
-
-    #[test]
-    fn json_is_wanted_even_when_the_rest_is_wrong() {
-        for line in [
-            "kubepkg -o json",
-            "kubepkg x --output=json",
-            "kubepkg -ojson x",
-        ] {
-            assert!(asks_for_json(&words(line)), "{line}");
-        }
-        assert!(!asks_for_json(&words("kubepkg -o x json")));
     }
 }

@@ -60,6 +60,7 @@ fn run(arguments: &[OsString]) -> ExitCode {
             if let Some(store) = &store {
                 report.reword(|text| commands::store_folder::typeable(text, store));
             }
+            report.hint = report.hint.and_then(|hint| cli.hints.apply(&hint));
             printer.report(&report, json);
             ExitCode::from(report.exit)
         }

@@ -57,7 +57,6 @@ classified_types![
     kubepkg_core::index::TableError,
     kubepkg_core::index::build::RelocationError,
     kubepkg_core::index::build::BuildError,
-    kubepkg_core::index::build::RelocationError,
     kubepkg_core::index::signature::SignatureError,
     kubepkg_core::lock::LockError,
     kubepkg_core::manifest::ManifestError,

@@ -15,6 +15,7 @@ use kubepkg_core::yaml::strict;
 use serde::de::{self, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 
+use super::home;
 use crate::error::CommandError;
 
 /// How a file of settings begins.
@@ -70,16 +71,9 @@ impl SettingsFile {
     }
 
     fn read(file: &Path, whole: &Command) -> Result<SettingsFile, CommandError> {
-        use std::io::Read as _;
-        let failed = |error| CommandError::io("cannot read the settings", error).at(file.display());
-        let mut text = String::new();
-        std::fs::File::open(file)
-            .and_then(|open| open.take(MAX_FILE + 1).read_to_string(&mut text))
-            .map_err(failed)?;
-        if text.len() as u64 > MAX_FILE {
-            let message = "this file is too large to hold settings";
-            return Err(CommandError::usage(message).at(file.display()));
-        }
+        let text = kubepkg_core::text::read_file(file, MAX_FILE).map_err(|error| {
+            CommandError::io("cannot read the settings", error).at(file.display())
+        })?;
         let folder = file.parent().unwrap_or(Path::new(""));
         parse(&text, folder, whole).map_err(|error| error.under(file.display()))
     }
@@ -142,7 +136,7 @@ pub fn key(flag: &str) -> String {
 }
 
 fn parse(text: &str, folder: &Path, whole: &Command) -> Result<SettingsFile, CommandError> {
-    let members: BTreeMap<String, Setting> = strict::from_str(text).map_err(|error| {
+    let members: BTreeMap<String, Setting> = strict::settings(text).map_err(|error| {
         let place = error
             .line
             .map_or("settings".to_owned(), |line| format!("line {line}"));
@@ -150,11 +144,7 @@ fn parse(text: &str, folder: &Path, whole: &Command) -> Result<SettingsFile, Com
             "" => String::new(),
             path => format!("{path}: "),
         };
-        CommandError::usage(format!(
-            "the settings do not read: {member}{}",
-            error.problem
-        ))
-        .at(place)
+        CommandError::usage(format!("invalid settings: {member}{}", error.problem)).at(place)
     })?;
     let text_of = |key: &str| {
         let values = members.get(key).map(|setting| setting.values.join(""));
@@ -208,7 +198,6 @@ fn judge(
     if setting.values.len() > MAX_VALUES {
         return Err(wrong(format!("no more than {MAX_VALUES} values are taken")));
     }
-    let is_path = arg.get_value_parser().type_id() == std::any::TypeId::of::<PathBuf>();
     setting
         .values
         .iter()
@@ -225,9 +214,13 @@ fn judge(
                     Err(_) => Err(wrong("a small number is wanted".to_owned())),
                 };
             }
-            // a place in a bucket is none in a folder
-            if is_path && !value.is_empty() && !value.contains("://") {
-                return Ok(folder.join(value).into_os_string());
+            // paths are relative to the settings file; s3:// URLs are not paths
+            if home::is_path(arg) && !value.contains("://") {
+                let mut path = folder.join(value);
+                if !path.exists() {
+                    path = folder.join(home::expand(value.into()));
+                }
+                return Ok(path.into_os_string());
             }
             try_value(arg.get_value_parser().clone(), value)
                 .map_err(|why| wrong(format!("\"{}\": {why}", kubepkg_core::error::shown(value))))

@@ -18,6 +18,7 @@ fn verbs(scratch: &Scratch) -> Vec<Vec<String>> {
             // a longer text is continued further in
             .filter(|line| !line.starts_with("   "))
             .filter_map(|line| line.split_whitespace().next())
+            .filter(|word| *word != "help")
             .collect();
         if below.is_empty() {
             found.push(words);
@@ -93,6 +94,15 @@ fn the_calls_in_the_readme_exist() {
     let scratch = Scratch::new();
     for call in calls {
         understood(&scratch, &call);
+    }
+}
+
+#[test]
+fn help_is_a_verb_too() {
+    let scratch = Scratch::new();
+    let by_flag = scratch.run(&["bundle", "create", "--help"]).ok().stdout;
+    for call in [["help", "bundle", "create"], ["bundle", "help", "create"]] {
+        assert_eq!(scratch.run(&call).ok().stdout, by_flag);
     }
 }
 

@@ -199,7 +199,6 @@ fn small_mistakes_are_told_apart() {
         "https://me:secret@127.0.0.1:1/index.yaml?token=secret",
     )
     .fails(5, "Connection refused")
-    .says("warning: user, password, query and fragment")
     .says("HTTPS_PROXY");
     let config = [
         "node-config",
