@@ -433,7 +433,7 @@ mod tests {
             assert!(message.contains(why), "{message}");
             assert_eq!(place, "line 3", "{text}");
         }
-        assert!(said("store: {a: b}\n").0.contains("do not read"));
+        assert!(said("store: {a: b}\n").0.contains("invalid settings"));
         assert!(parse("kind: X\n", Path::new(""), &crate::cli::Cli::command()).is_err());
     }
 }
