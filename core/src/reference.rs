@@ -14,6 +14,16 @@ use crate::{Digest, name::Tag};
 /// Docker Hub's name in references.
 pub const DOCKER_HUB: &str = "docker.io";
 
+/// Other names of Docker Hub. References are stored under [`DOCKER_HUB`].
+pub const DOCKER_HUB_ALIASES: [&str; 3] = [
+    "index.docker.io",
+    "registry-1.docker.io",
+    "registry.hub.docker.com",
+];
+
+/// The repository of the sandbox image that containerd starts for every pod by default.
+pub const PAUSE_REPOSITORY: &str = "registry.k8s.io/pause";
+
 /// Longest reference that is looked at.
 pub const MAX_REFERENCE: usize = 1024;
 
@@ -186,11 +196,9 @@ pub fn canonical_host(text: &str) -> Option<String> {
     if !name.split('.').all(label) {
         return None;
     }
-    match host.as_str() {
-        "index.docker.io" | "registry-1.docker.io" | "registry.hub.docker.com" => {
-            Some(DOCKER_HUB.to_owned())
-        }
-        _ => Some(host),
+    match DOCKER_HUB_ALIASES.contains(&host.as_str()) {
+        true => Some(DOCKER_HUB.to_owned()),
+        false => Some(host),
     }
 }
 
