@@ -115,6 +115,19 @@ pub struct Recorded {
     pub old: serde_json::Value,
 }
 
+impl Recorded {
+    /// Whether the change sets a manifest or tag to the value it already had.
+    pub fn is_restated(&self) -> bool {
+        match &self.change {
+            Change::Manifest { new, .. } => {
+                Option::deserialize(&self.old).ok().as_ref() == Some(new)
+            }
+            Change::Tag { new, .. } => Option::deserialize(&self.old).ok().as_ref() == Some(new),
+            _ => false,
+        }
+    }
+}
+
 /// Changes that belong together, and why they are made.
 #[derive(Clone, Debug)]
 pub struct Batch {
@@ -193,6 +206,15 @@ pub struct Receipt {
     /// The time expiry was judged by, where it was not the clock.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub as_of: Option<Time>,
+}
+
+impl Receipt {
+    /// Key in `counts`: the bundle's manifests. A record with this count lists every manifest and
+    /// tag of the bundle. A record without it lists only those that were new to the store.
+    pub const MANIFESTS: &str = "manifests";
+
+    /// Key in `counts`: images that packages use but do not pin.
+    pub const UNPINNED: &str = "unpinned";
 }
 
 /// An index a bundle was judged by.
