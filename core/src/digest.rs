@@ -3,11 +3,15 @@
 //! Source: OCI image specification, "Digests". Only the two registered algorithms exist
 //! here; anything else is refused when parsed, so no digest is ever carried unchecked.
 
+mod tag;
+
 use std::fmt;
 use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use sha2::Digest as _;
+
+pub use tag::DigestTag;
 
 /// A digest algorithm. The order (sha256 before sha512) is the order of members in a bundle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

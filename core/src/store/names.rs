@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::interned::Interned;
 use super::map::SortedMap;
 use super::record::{Change, Record, Recorded};
-use crate::digest::Digest;
+use crate::digest::{Digest, DigestTag};
 use crate::location::CanonicalUrl;
 use crate::manifest::Manifest;
 use crate::name::{RepositoryName, Tag};
@@ -325,6 +325,29 @@ impl Repository {
         self.manifests
             .iter()
             .filter(move |(_, entry)| entry.subject.as_deref() == Some(digest))
+    }
+
+    /// Whether `tag` points at a referrers list or a cosign artifact, not at content of its own.
+    pub fn is_attachment_tag(&self, tag: &Tag) -> bool {
+        self.attachment_tag(tag).is_some()
+    }
+
+    /// The subject of an attachment tag, if this repository has it.
+    pub fn subject_of(&self, tag: &Tag) -> Option<Digest> {
+        self.manifest_spelled_by(&self.attachment_tag(tag)?)
+    }
+
+    /// The manifest whose digest `tag` spells. The tag itself need not exist.
+    pub fn manifest_spelled_by(&self, tag: &DigestTag) -> Option<Digest> {
+        let mut matches = self.manifests.range::<Digest, _>(tag.subjects());
+        matches.next().map(|(digest, _)| *digest)
+    }
+
+    fn attachment_tag(&self, tag: &Tag) -> Option<DigestTag> {
+        let parsed = DigestTag::parse(tag.as_str())?;
+        let target = &self.tags.get(tag)?.digest;
+        let media_type = self.manifests.get(target)?.media_type.as_str();
+        parsed.is_attachment(target, media_type).then_some(parsed)
     }
 
     /// Everything this repository names, manifests and blobs.
