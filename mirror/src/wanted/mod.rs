@@ -20,6 +20,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use kubepkg_core::Digest;
+use kubepkg_core::digest::DigestTag;
 use kubepkg_core::name::RepositoryName;
 use kubepkg_core::store::{Names, StoreError};
 use kubepkg_core::time::Time;
@@ -78,7 +79,20 @@ pub struct Wanted {
 pub const MISS_KINDS: [&str; 5] = ["manifest", "signature", "blob", "referrers", "illegal"];
 
 impl Wanted {
-    /// Counts a miss.
+    /// Counts a miss. `names` tell a probe for referrers from a pull of an image that is tagged
+    /// with its own digest.
+    pub fn record(&self, what: Miss, names: &Names, peer: Option<IpAddr>) {
+        match what {
+            Miss::Manifest(repository, target) if !is_probe(names, &repository, &target) => {
+                self.totals[0].fetch_add(1, Ordering::Relaxed);
+                self.table()
+                    .want(Reference { repository, target }, peer, Time::now());
+            }
+            other => self.miss(other, peer),
+        }
+    }
+
+    /// Counts a miss, taking every `sha256-<hex>` tag for a probe. See also [`Wanted::record`].
     pub fn miss(&self, what: Miss, peer: Option<IpAddr>) {
         self.miss_at(what, peer, Time::now());
     }
@@ -150,6 +164,18 @@ impl Wanted {
     fn table(&self) -> MutexGuard<'_, WantedTable> {
         self.table.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+/// Whether a request for a missing manifest only looked for attachments. Clients ask for the
+/// referrers of a manifest they found, so a bare tag with an unknown digest means an image.
+fn is_probe(names: &Names, repository: &RepositoryName, target: &Target) -> bool {
+    let Target::Tag(tag) = target else {
+        return false;
+    };
+    DigestTag::parse(tag.as_str()).is_some_and(|tag| {
+        let repository = names.repositories.get(repository);
+        tag.is_cosign() || repository.is_some_and(|r| r.manifest_spelled_by(&tag).is_some())
+    })
 }
 
 /// The manifest `reference` means among the names.

@@ -5,6 +5,7 @@ use std::fmt;
 use std::net::IpAddr;
 use std::str::FromStr;
 
+use kubepkg_core::digest::DigestTag;
 use kubepkg_core::name::{NameError, RepositoryName, Tag};
 use kubepkg_core::time::Time;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -196,8 +197,13 @@ impl WantedTable {
         if is_signature(&target) {
             return self.counted.signatures.add(one);
         }
+        self.want(Reference { repository, target }, peer, at);
+    }
+
+    /// Lists a missing manifest, whatever form its tag has.
+    pub(super) fn want(&mut self, reference: Reference, peer: Option<IpAddr>, at: Time) {
         self.add(Misses {
-            reference: Reference { repository, target },
+            reference,
             count: 1,
             first: at,
             last: at,
@@ -303,17 +309,7 @@ pub(super) fn is_signature(target: &Target) -> bool {
 /// `sha256-<64 hex>`, with or without an ending such as `.sig`: the tag schema of referrers,
 /// and cosign's tags.
 pub(crate) fn is_signature_tag(tag: &str) -> bool {
-    let stem = match tag.split_once('.') {
-        Some((stem, "sig" | "att" | "sbom")) => stem,
-        Some(_) => return false,
-        None => tag,
-    };
-    let hex = |text: &str| text.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'));
-    match stem.split_once('-') {
-        Some(("sha256", rest)) => rest.len() == 64 && hex(rest),
-        Some(("sha512", rest)) => rest.len() >= 64 && hex(rest),
-        _ => false,
-    }
+    DigestTag::parse(tag).is_some()
 }
 
 #[cfg(test)]
