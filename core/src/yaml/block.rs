@@ -12,7 +12,7 @@ use memchr::{memchr, memchr2, memchr3, memmem};
 
 use super::node::{Node, Value};
 use super::scalar::resolve;
-use super::tree::line_separators;
+use super::source::line_separators;
 
 /// The text has something this reader does not know.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

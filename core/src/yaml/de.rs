@@ -10,7 +10,8 @@ use serde::de::{
 
 use super::error::{Fault, Problem, shown};
 use super::node::{Node, Value, fold_eq};
-use super::tree::{key_offset, raw_scalar};
+use super::source::key_offset;
+use super::tree::raw_scalar;
 
 /// More unknown members than this are not listed one by one.
 const MAX_REPORTED: usize = 32;

@@ -7,7 +7,8 @@ use serde::de::DeserializeOwned;
 use super::de::{De, Notes, Policy};
 use super::error::{Fault, Problem, YamlError};
 use super::node::{Node, Value};
-use super::tree::{Flaws, Limits, Reader, Tree, decode};
+use super::source::decode;
+use super::tree::{Flaws, Limits, Reader, Tree};
 
 /// The first document of a text, and the text for the lines of errors.
 #[derive(Clone, Debug)]

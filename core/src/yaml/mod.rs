@@ -24,6 +24,7 @@ mod error;
 pub mod go;
 mod node;
 pub(crate) mod scalar;
+mod source;
 pub mod strict;
 mod tree;
 pub mod write;

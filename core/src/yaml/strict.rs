@@ -5,7 +5,8 @@ use serde::de::DeserializeOwned;
 use super::de::{De, Policy};
 use super::error::{Fault, Problem, YamlError, shown};
 use super::node::{Node, Value};
-use super::tree::{Limits, Reader, Tree, decode, key_offset};
+use super::source::{decode, key_offset};
+use super::tree::{Limits, Reader, Tree};
 
 /// One document of a file, parsed but not yet judged: a file may hold documents that are
 /// none of our business beside ours.
@@ -300,6 +301,8 @@ mod tests {
         ] {
             assert_eq!(error(text), want, "{text}");
         }
+        assert!(error("```yaml\nname: a\n```\n").contains("Markdown fence"));
+        assert!(error("count: 1\nname:\u{A0}a\nmode: fast\n").contains("no-break space"));
         assert!(error("count: 300").starts_with("line 1: count: "));
     }
 }

@@ -8,6 +8,7 @@ use granit_parser::{Event, Parser, ScalarStyle, Span, StrInput, Tag};
 use super::error::{Fault, Problem, YamlError, shown};
 use super::node::{Node, Value};
 use super::scalar::{go_float_text, resolve};
+use super::source::{line_separators, paste_damage};
 
 /// How much of a document is looked at.
 #[derive(Clone, Copy, Debug)]
@@ -53,64 +54,6 @@ pub(super) struct Tree {
     /// Line the root begins on, from 1.
     pub(super) line: usize,
     pub(super) flaws: Flaws,
-}
-
-/// The text of a file: UTF-8, or UTF-16 with a byte order mark; without the mark.
-pub(super) fn decode<'a>(bytes: &'a [u8], limits: &Limits) -> Result<Cow<'a, str>, YamlError> {
-    let error = |line, problem| YamlError {
-        line,
-        path: String::new(),
-        problem: Box::new(problem),
-    };
-    if bytes.len() > limits.bytes {
-        return Err(error(None, Problem::TooLong(limits.bytes)));
-    }
-    let text = crate::text::unicode(bytes)
-        .map_err(|cause| error(Some(cause.line()), Problem::Encoding))?;
-    match first_forbidden(&text) {
-        Some((at, c)) => Err(Fault::new(0, Problem::Character(c))
-            .at(at)
-            .into_error(&text)),
-        None => Ok(text),
-    }
-}
-
-/// The first character that YAML 1.1 does not allow in a text, or that ends a line for it
-/// and not for YAML 1.2 (NEL).
-fn first_forbidden(text: &str) -> Option<(usize, u32)> {
-    let forbidden = |c: char| match c {
-        '\t' | '\n' | '\r' | ' '..='~' => false,
-        '\u{A0}'..='\u{FFFD}' => false,
-        c => c < '\u{10000}',
-    };
-    // Bytes first: nearly every text is printable ASCII throughout.
-    let plain = |b: &u8| matches!(b, b'\t' | b'\n' | b'\r' | b' '..=b'~');
-    if text.as_bytes().iter().all(plain) {
-        return None;
-    }
-    text.char_indices()
-        .find(|(_, c)| forbidden(*c))
-        .map(|(at, c)| (at, u32::from(c)))
-}
-
-/// U+2028 and U+2029 end a line in YAML 1.1 only.
-pub(super) fn line_separators(text: &str) -> usize {
-    text.matches(['\u{2028}', '\u{2029}']).count()
-}
-
-/// Returns an offset on the line of `key`, whose `value` may begin several lines below.
-///
-/// Nodes do not store this, because only errors need it and an index has millions of keys.
-pub(super) fn key_offset(text: &str, key: &str, value: &Node<'_>) -> usize {
-    let before = text.get(..value.offset()).unwrap_or_default();
-    let mut start = before.len();
-    for line in before.split_inclusive('\n').rev() {
-        start -= line.len();
-        if !line.trim_start().starts_with('#') && line.contains(key) {
-            return start;
-        }
-    }
-    value.offset()
 }
 
 /// Key and value of the members of a map.
@@ -261,7 +204,10 @@ impl<'a> Reader<'a> {
         let problem = match error.kind() {
             ErrorKind::RecursionLimitExceeded => Problem::TooDeep(self.limits.depth),
             ErrorKind::UnknownAnchor => Problem::Alias,
-            _ => Problem::Syntax(shown(&error.info())),
+            _ => Problem::Syntax(match paste_damage(self.text, at) {
+                Some(cause) => cause.to_owned(),
+                None => shown(&error.info()),
+            }),
         };
         Fault::new(0, problem).at(at)
     }
