@@ -338,13 +338,10 @@ async fn optional(
     name: &str,
     limit: u64,
 ) -> Result<Option<Bytes>, CreateError> {
-    let sibling: CanonicalUrl = url
-        .sibling(name)
-        .parse()
-        .map_err(|error| CreateError::Root {
-            url: url.clone(),
-            why: format!("{name}: {error}"),
-        })?;
+    let sibling = url.sibling_url(name).map_err(|error| CreateError::Root {
+        url: url.clone(),
+        why: format!("{name}: {error}"),
+    })?;
     match client.fetch(&sibling, limit).await {
         Ok(fetched) => Ok(Some(fetched.bytes)),
         Err(error) if RemoteError::is_not_found(&error) => Ok(None),

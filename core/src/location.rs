@@ -2,9 +2,12 @@
 //!
 //! Source: design page "command", "Words with one meaning".
 
+mod secrets;
+
 use std::fmt;
 use std::str::FromStr;
 
+use self::secrets::Secrets;
 use crate::Digest;
 use crate::name::{NameError, RepositoryName, is_repository_element};
 use crate::reference::{DOCKER_HUB, Reference, canonical_host};
@@ -12,8 +15,11 @@ use crate::reference::{DOCKER_HUB, Reference, canonical_host};
 /// A URL in canonical form: scheme and host in lower case, default port dropped, no user,
 /// query or fragment, one spelling of every character in the path. Two spellings of one place
 /// are equal. The path of a `file` URL is kept as it is, since there `%` stands for itself.
+///
+/// The user, password and query of the parsed text often grant access, so they are kept for
+/// [`CanonicalUrl::with_secrets`]. They are never compared, displayed or serialized.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct CanonicalUrl(String);
+pub struct CanonicalUrl(Box<str>, Secrets);
 
 /// Why a text is no URL that kubepkg can use. The URL is shown without user and query.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -106,6 +112,25 @@ impl CanonicalUrl {
         format!("{}{name}", &self.0[..cut])
     }
 
+    /// Like [`CanonicalUrl::sibling`], but parsed and with the secrets of this URL.
+    pub fn sibling_url(&self, name: &str) -> Result<CanonicalUrl, UrlError> {
+        let mut sibling: CanonicalUrl = self.sibling(name).parse()?;
+        if sibling.host() == self.host() {
+            sibling.1 = self.1.clone();
+        }
+        Ok(sibling)
+    }
+
+    /// Whether the parsed text had a user, a password or a query.
+    pub fn has_secrets(&self) -> bool {
+        !self.1.is_empty()
+    }
+
+    /// The URL to request, including user, password and query. Never print or store it.
+    pub fn with_secrets(&self) -> String {
+        self.1.insert_into(&self.0)
+    }
+
     /// The last element of the path, e.g. `index.yaml`.
     pub fn file_name(&self) -> &str {
         self.path().rsplit('/').next().unwrap_or_default()
@@ -163,9 +188,10 @@ impl FromStr for CanonicalUrl {
             "oci" | "file" => "",
             _ => return Err(UrlError::Scheme(shown())),
         };
-        let rest = rest.split(['?', '#']).next().unwrap_or_default();
+        let rest = rest.split('#').next().unwrap_or_default();
+        let (rest, query) = rest.split_once('?').unwrap_or((rest, ""));
         let (authority, path) = rest.find('/').map_or((rest, ""), |at| rest.split_at(at));
-        let authority = authority.rsplit('@').next().unwrap_or_default();
+        let (login, authority) = authority.rsplit_once('@').unwrap_or(("", authority));
         let host = if scheme == "file" {
             match authority {
                 "" | "localhost" => String::new(),
@@ -186,7 +212,14 @@ impl FromStr for CanonicalUrl {
         if path.split('/').any(bad) || path.chars().any(|c| c.is_control() || c == '\\') {
             return Err(UrlError::Path(shown()));
         }
-        Ok(CanonicalUrl(format!("{scheme}://{host}{path}")))
+        let secrets = match scheme.as_str() {
+            "https" | "http" => Secrets::new(login, query),
+            _ => Secrets::default(),
+        };
+        Ok(CanonicalUrl(
+            format!("{scheme}://{host}{path}").into(),
+            secrets,
+        ))
     }
 }
 
