@@ -56,12 +56,19 @@ impl PlainHosts {
     /// Whether `host[:port]` may be spoken to without encryption. An entry without a port
     /// stands for every port of that host.
     pub(crate) fn allows(&self, host: &str) -> bool {
+        is_loopback(without_port(host)) || self.lists(host)
+    }
+
+    fn lists(&self, host: &str) -> bool {
         let name = without_port(host);
-        is_loopback(name)
-            || self
-                .hosts
-                .iter()
-                .any(|entry| entry == host || entry == name)
+        self.hosts
+            .iter()
+            .any(|entry| entry == host || entry == name)
+    }
+
+    /// Whether the registry `host` may use either scheme, so that it has to be detected.
+    pub(crate) fn detects_tls(&self, host: &str) -> bool {
+        is_loopback(without_port(host)) && !self.lists(host) && !host.ends_with(":80")
     }
 
     /// Whether `url` is encrypted or may do without.
@@ -84,6 +91,13 @@ pub(crate) fn host_of(url: &Url) -> String {
         Some(port) => format!("{host}:{port}"),
         None => host.to_owned(),
     }
+}
+
+/// Whether `url` points at `host[:port]`, which may spell out the default port or be another
+/// name of Docker Hub.
+pub(crate) fn is_registry_url(url: &Url, host: &str) -> bool {
+    let name = host_of(url);
+    name == host || host_and_port(url) == host || canonical_host(&name).as_deref() == Some(host)
 }
 
 /// `host:port` of a URL, the port also where it is the scheme's own.

@@ -10,6 +10,7 @@ use crate::host_settings::HostSettings;
 use crate::http::Http;
 use crate::login::LoggedIn;
 use crate::mirror::Mirror;
+use crate::no_proxy::NoProxy;
 use crate::options::Options;
 use crate::registry::{Access, Registry};
 use crate::tls::Certificates;
@@ -24,7 +25,9 @@ pub struct Client {
 pub(crate) struct Inner {
     pub(crate) http: Http,
     pub(crate) mirror: Option<Mirror>,
-    pub(crate) settings: HostSettings,
+    pub(crate) settings: Arc<HostSettings>,
+    /// The certificates given for all hosts.
+    pub(crate) certificates: Certificates,
     pub(crate) access: Access,
     pub(crate) logged_in: LoggedIn,
     pub(crate) helm: HelmIndexes,
@@ -37,6 +40,15 @@ impl Client {
     /// When a file cannot be read or makes no sense, or a host or the mirror is no legal
     /// address.
     pub fn new(options: Options) -> Result<Client, RemoteError> {
+        Client::with_no_proxy(options, "")
+    }
+
+    /// Like [`Client::new`], but bypasses the proxy for the hosts in `no_proxy`: a list in any
+    /// form that Go accepts in `NO_PROXY`, including ports and wildcards.
+    ///
+    /// # Errors
+    /// As [`Client::new`].
+    pub fn with_no_proxy(options: Options, no_proxy: &str) -> Result<Client, RemoteError> {
         let mut certificates = Certificates::default();
         if let Some(file) = &options.ca_file {
             certificates.trust(file)?;
@@ -54,9 +66,16 @@ impl Client {
         })?;
         let plain = Arc::new(plain.with_servers(settings.plain()));
         let credentials = Credentials::load(&options.registry_configs, &options.helm_configs)?;
-        let http = Http::new(&options, certificates, Arc::clone(&plain));
+        let settings = Arc::new(settings);
+        let http = Http::new(
+            &options,
+            certificates.clone(),
+            Arc::clone(&plain),
+            Arc::clone(&settings),
+            NoProxy::parse(no_proxy),
+        );
         let mirror = match options.mirror {
-            Some(url) => Some(Mirror::new(url, &plain)?.with_line(&settings)),
+            Some(url) => Some(Mirror::new(url, &plain)?),
             None => None,
         };
         Ok(Client {
@@ -64,6 +83,7 @@ impl Client {
                 http,
                 mirror,
                 settings,
+                certificates,
                 access: Access::new(credentials),
                 logged_in: LoggedIn::default(),
                 helm: HelmIndexes::default(),

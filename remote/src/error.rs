@@ -2,6 +2,7 @@
 
 use std::fmt;
 use std::io;
+use std::path::Path;
 
 use kubepkg_core::Digest;
 use kubepkg_core::error::{Classify, Kind};
@@ -25,6 +26,16 @@ impl RemoteError {
             place: place.into(),
             fault: Box::new(fault),
         }
+    }
+
+    pub(crate) fn in_file(path: &Path, fault: Fault) -> RemoteError {
+        RemoteError::new(path.display().to_string(), fault)
+    }
+
+    /// The same error with a remark after its place.
+    pub(crate) fn with_note(mut self, note: &str) -> RemoteError {
+        self.place = format!("{} ({note})", self.place);
+        self
     }
 
     /// What went wrong.
@@ -373,6 +384,16 @@ impl Classify for RemoteError {
             Fault::Status { message, .. } if message.contains("SSL certificate") => {
                 Some(OUR_CERTIFICATE.to_owned())
             }
+            Fault::Tls(error) if root_cause(error).contains("CaUsedAsEndEntity") => Some(
+                "the server's certificate is self-signed or marked as a CA: to trust it, give that \
+                 very certificate with --ca-file FILE"
+                    .to_owned(),
+            ),
+            Fault::Tls(error) if root_cause(error).contains("not valid for name") => Some(
+                "use a host name that the certificate lists as subjectAltName, or issue a \
+                 certificate that lists this one"
+                    .to_owned(),
+            ),
             Fault::Tls(_) => Some(
                 "if the server's certificate comes from an authority of your own, name it with \
                  --ca-file FILE; if the server speaks plain HTTP, --plain-http HOST allows that"
@@ -395,8 +416,8 @@ impl Classify for RemoteError {
                 ),
             }),
             Fault::Network(_) => Some(
-                "check the name and the way there; a proxy is taken from HTTPS_PROXY, and --mirror \
-                 URL fetches through a registry nearby"
+                "check the host name and the network; a proxy is taken from HTTPS_PROXY; behind an \
+                 air gap, --mirror URL names the mirror to read from"
                     .to_owned(),
             ),
             Fault::Proxy { host, login, .. } => Some(match login {

@@ -5,12 +5,14 @@ use std::path::Path;
 
 use bytes::Bytes;
 use kubepkg_core::location::{CanonicalUrl, redacted};
+use kubepkg_core::text;
 use tokio::io::AsyncReadExt;
 use url::Url;
 
 use crate::client::Client;
 use crate::error::{Fault, RemoteError, shown_url};
 use crate::http::Whole;
+use crate::login::RepositoryAccess;
 
 /// A file as it came.
 #[derive(Clone, Debug)]
@@ -43,17 +45,22 @@ impl Client {
     /// [`RemoteError::has_changed_meanwhile`] when a mirror has newer files of this folder than
     /// those fetched before, which have to be fetched again then; else what went wrong.
     pub async fn fetch(&self, url: &CanonicalUrl, limit: u64) -> Result<Fetched, RemoteError> {
-        if let Some(mirror) = &self.inner.mirror
-            && url.scheme() != "file"
-            && let Some(found) = mirror.repository_file(&self.inner.http, url, limit).await?
+        if let Some(mirror) = self.mirror_for(url)
+            && let Some(found) = mirror.repository_file(self, url, limit).await?
         {
             return Ok(found);
         }
-        self.fetch_at(url.as_str(), limit).await
+        let fetched = self.fetch_at(&url.with_secrets(), None, limit).await;
+        fetched.map_err(|error| self.not_mirrored(url, error))
     }
 
-    /// Fetches from exactly this URL, which may carry a query.
-    pub(crate) async fn fetch_at(&self, url: &str, limit: u64) -> Result<Fetched, RemoteError> {
+    /// Fetches exactly this URL. `repository` is the Helm repository whose index names it.
+    pub(crate) async fn fetch_at(
+        &self,
+        url: &str,
+        repository: Option<&RepositoryAccess>,
+        limit: u64,
+    ) -> Result<Fetched, RemoteError> {
         let place = redacted(url);
         // The path is taken as it is: file URLs are made from paths here, and a `%` in a
         // file name stands for itself.
@@ -64,7 +71,9 @@ impl Client {
             };
         }
         let parsed = web_url(url)?;
-        let whole = self.get_logged_in(&place, parsed, limit).await?;
+        let whole = self
+            .get_logged_in(&place, parsed, repository, limit)
+            .await?;
         Ok(whole.into())
     }
 }
@@ -96,4 +105,21 @@ async fn read_file(path: &Path, limit: u64) -> Result<Bytes, Fault> {
         return Err(Fault::TooLarge { limit });
     }
     Ok(bytes.into())
+}
+
+/// Reads a settings file in any encoding that editors save. `invalid` makes the fault for a file
+/// that is not text.
+pub(crate) fn read_text(
+    path: &Path,
+    limit: u64,
+    invalid: fn(String) -> Fault,
+) -> Result<String, RemoteError> {
+    text::read_file(path, limit).map_err(|error| {
+        let fault = match error.kind() {
+            io::ErrorKind::FileTooLarge => Fault::TooLarge { limit },
+            io::ErrorKind::InvalidData => invalid(error.to_string()),
+            _ => Fault::File(error),
+        };
+        RemoteError::in_file(path, fault)
+    })
 }

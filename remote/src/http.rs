@@ -1,28 +1,32 @@
 //! One request under all rules: encryption, limits per host, retries, bounded bodies.
 
+mod excerpt;
+mod loopback;
+
 use std::error::Error;
 use std::io;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use bytes::{Bytes, BytesMut};
-use http::{HeaderMap, Method, StatusCode, header};
+use http::{HeaderMap, Method, StatusCode};
 use kubepkg_core::time::Time;
 use reqwest::Response;
 use url::Url;
 
+use self::excerpt::excerpt;
+use self::loopback::Detected;
 use crate::address::{PlainHosts, host_of, is_loopback_url};
 use crate::body::Body;
-use crate::error::{Fault, Given, RemoteError, in_words, shown, shown_url};
+use crate::error::{Fault, Given, RemoteError, shown_url};
+use crate::host_settings::HostSettings;
 use crate::hosts::{Hosts, Slot};
 use crate::limit::Limit;
+use crate::no_proxy::NoProxy;
 use crate::options::{Options, Wait};
 use crate::retry::{Retry, Tries, is_transient};
 use crate::tls::{Certificates, Line, Use};
 use crate::{proxy, redirect};
-
-/// How much of an error's body is looked at: registries answer with some hundred bytes.
-const MAX_EXCERPT: usize = 8 << 10;
 
 /// A redirect whose target was not asked for so long is asked for anew.
 const STALE: Duration = Duration::from_secs(20);
@@ -32,9 +36,10 @@ const BEGIN_ANEW: u32 = 3;
 
 /// Sends requests.
 pub(crate) struct Http {
-    own: Line,
-    /// For hosts that a redirect led to: they learn nothing of who we are.
-    foreign: Line,
+    own: Arc<Line>,
+    settings: Arc<HostSettings>,
+    no_proxy: NoProxy,
+    detected: Detected,
     plain: Arc<PlainHosts>,
     hosts: Hosts,
     retry: Retry,
@@ -49,6 +54,10 @@ pub(crate) struct Ask {
     pub(crate) headers: HeaderMap,
     pub(crate) body: Option<Body>,
     pub(crate) line: Way,
+    /// The URL says `http` only because its host is loopback; the server may use TLS.
+    pub(crate) detect_tls: bool,
+    /// The registry may not implement this route, and may say so with a 401 without challenge.
+    pub(crate) optional_route: bool,
 }
 
 /// With which certificates and headers a host is asked.
@@ -59,8 +68,25 @@ pub(crate) enum Way {
     Own,
     /// With those given for this host.
     Host(Arc<Line>),
-    /// As somebody nobody knows.
+    /// Anonymously, trusting the authorities given for all hosts.
     Foreign,
+    /// Anonymously, trusting also the authorities of the host that sent us here.
+    RedirectedBy(Arc<Line>),
+    /// As [`Way::Own`], trusting also the authorities of the host that named this one as its
+    /// token server or in its Helm index.
+    NamedBy(Option<Arc<Line>>),
+}
+
+impl Way {
+    /// The way to another host that a redirect or an upload location names.
+    pub(crate) fn onward(self) -> Way {
+        match self {
+            Way::Host(line) | Way::RedirectedBy(line) | Way::NamedBy(Some(line)) => {
+                Way::RedirectedBy(line)
+            }
+            Way::Own | Way::Foreign | Way::NamedBy(None) => Way::Foreign,
+        }
+    }
 }
 
 impl Ask {
@@ -71,6 +97,8 @@ impl Ask {
             headers: HeaderMap::new(),
             body: None,
             line: Way::Own,
+            detect_tls: false,
+            optional_route: false,
         }
     }
 }
@@ -94,6 +122,8 @@ struct Failed {
     asked: Option<Duration>,
     /// Good answers the host had given when it refused because it has too much to do.
     busy: Option<u64>,
+    /// The host that failed, if it is a token server or the target of a redirect.
+    other_host: Option<String>,
 }
 
 impl From<Fault> for Failed {
@@ -102,6 +132,7 @@ impl From<Fault> for Failed {
             fault,
             asked: None,
             busy: None,
+            other_host: None,
         }
     }
 }
@@ -111,10 +142,14 @@ impl Http {
         options: &Options,
         certificates: Certificates,
         plain: Arc<PlainHosts>,
+        settings: Arc<HostSettings>,
+        no_proxy: NoProxy,
     ) -> Http {
         Http {
-            foreign: Line::new(certificates.unknown(), HeaderMap::new()),
-            own: Line::new(certificates, HeaderMap::new()),
+            own: Arc::new(Line::new(certificates, HeaderMap::new())),
+            settings,
+            no_proxy,
+            detected: Detected::default(),
             plain,
             hosts: Hosts::new(options.jobs, options.per_host),
             retry: options.retry,
@@ -139,7 +174,11 @@ impl Http {
         tries: &mut Tries,
     ) -> Result<Answer, RemoteError> {
         loop {
-            match self.follow(ask).await {
+            let result = match ask.detect_tls && ask.url.scheme() == "http" {
+                true => Box::pin(self.follow_detecting_tls(ask)).await,
+                false => self.follow(ask).await,
+            };
+            match result {
                 Ok(answer) => return Ok(answer),
                 Err(failed) => self.another(place, failed, tries)?,
             }
@@ -182,22 +221,32 @@ impl Http {
         }
     }
 
+    /// The certificates and headers to send `ask` with.
+    fn line(&self, ask: &Ask) -> Arc<Line> {
+        let (from, identity) = match &ask.line {
+            Way::Own => return Arc::clone(&self.own),
+            Way::Host(line) => return Arc::clone(line),
+            Way::Foreign => (&self.own, None),
+            Way::RedirectedBy(line) => (line, None),
+            Way::NamedBy(line) => (line.as_ref().unwrap_or(&self.own), Some(&*self.own)),
+        };
+        let host = host_of(&ask.url);
+        let configured = self.settings.line(&host);
+        from.onward(host, configured.as_deref(), identity)
+    }
+
     /// Sends `ask` once. A failure that may pass is remembered of its host.
     async fn once(&self, ask: &Ask, slot: Slot) -> Result<Answer, Failed> {
-        let line = match &ask.line {
-            Way::Own => &self.own,
-            Way::Host(line) => line,
-            Way::Foreign => &self.foreign,
-        };
-        let built = line.client(Use {
-            direct: is_loopback_url(&ask.url),
+        let line = self.line(ask);
+        let direct = is_loopback_url(&ask.url) || self.no_proxy.matches(&ask.url);
+        let client = line.client(Use {
+            direct,
             upload: matches!(ask.body, Some(Body::Part(_))),
         })?;
-        if ask.url.scheme() == "https" && !built.any_authority {
+        if ask.url.scheme() == "https" && !line.certificates.has_authorities() {
             return Err(Fault::NoCertificates.into());
         }
-        let mut request = built
-            .client
+        let mut request = client
             .request(ask.method.clone(), ask.url.clone())
             .headers(line.headers.clone())
             .headers(ask.headers.clone());
@@ -214,7 +263,7 @@ impl Http {
             Some(sent) => sent.answered(request.send()).await,
             None => Ok(request.send().await),
         };
-        match answered.and_then(|answered| answered.map_err(|e| fault_of(e, &ask.url))) {
+        match answered.and_then(|answered| answered.map_err(|e| fault_of(e, &ask.url, direct))) {
             Ok(response) if is_transient(response.status().as_u16()) => {
                 let busy = matches!(response.status().as_u16(), 429 | 503);
                 let refused = response.status() == StatusCode::TOO_MANY_REQUESTS;
@@ -223,14 +272,22 @@ impl Http {
                 slot.failed(&self.retry, asked, busy);
                 let busy = busy.then(|| slot.answers());
                 let fault = trouble(response, limit, self.retry.patience).await;
-                Err(Failed { fault, asked, busy })
+                Err(Failed {
+                    asked,
+                    busy,
+                    ..fault.into()
+                })
             }
             Ok(response) => Ok(Answer { response, slot }),
             Err(fault) => {
                 if fault.is_passing() {
                     slot.failed(&self.retry, None, false);
                 }
-                Err(fault.into())
+                let sent_here = !matches!(ask.line, Way::Own | Way::Host(_));
+                Err(Failed {
+                    other_host: sent_here.then(|| host_of(&ask.url)),
+                    ..fault.into()
+                })
             }
         }
     }
@@ -258,7 +315,12 @@ impl Http {
     /// Whether there is another try after `fault`; its pause is made by whoever asks the host
     /// next. Else the failure for good.
     fn another(&self, place: &str, failed: Failed, tries: &mut Tries) -> Result<(), RemoteError> {
-        let Failed { fault, asked, busy } = failed;
+        let Failed {
+            fault,
+            asked,
+            busy,
+            other_host,
+        } = failed;
         let patient = asked.is_none_or(|asked| asked <= self.retry.patience);
         let mut again = || match busy {
             Some(answers) => tries.again_when_busy(answers),
@@ -268,7 +330,10 @@ impl Http {
             tracing::debug!(place, %fault, "trying again");
             return Ok(());
         }
-        Err(RemoteError::new(place, fault))
+        Err(match other_host {
+            Some(host) => RemoteError::new(format!("{place} (at {host})"), fault),
+            None => RemoteError::new(place, fault),
+        })
     }
 
     /// What came of `answer` failed. Whether it is asked for again.
@@ -402,34 +467,8 @@ impl Answer {
     }
 }
 
-/// The start of an error's body, where it is text for people or programs.
-async fn excerpt(mut response: Response) -> String {
-    let kind = response
-        .headers()
-        .get(header::CONTENT_TYPE)
-        .and_then(|value| value.to_str().ok())
-        .unwrap_or_default();
-    let page = kind.starts_with("text/html");
-    if !page && !kind.contains("json") && !kind.starts_with("text/plain") {
-        return String::new();
-    }
-    let mut text = Vec::new();
-    while let Ok(Some(chunk)) = response.chunk().await {
-        text.extend_from_slice(&chunk);
-        if text.len() >= MAX_EXCERPT {
-            text.truncate(MAX_EXCERPT);
-            break;
-        }
-    }
-    let text = String::from_utf8_lossy(&text);
-    match page {
-        true => shown(title(&text).unwrap_or_default()),
-        false => in_words(&text),
-    }
-}
-
 /// What a failed request means.
-fn fault_of(error: reqwest::Error, url: &Url) -> Fault {
+fn fault_of(error: reqwest::Error, url: &Url, direct: bool) -> Fault {
     // rustls reports a certificate it does not accept as invalid data.
     let tls = chain(&error)
         .filter_map(|e| e.downcast_ref::<io::Error>())
@@ -445,7 +484,7 @@ fn fault_of(error: reqwest::Error, url: &Url) -> Fault {
     if tls {
         return Fault::Tls(error);
     }
-    match proxy::before(url).filter(|_| error.is_connect()) {
+    match proxy::before(url).filter(|_| !direct && error.is_connect()) {
         Some(proxy) => Fault::Proxy {
             proxy,
             host: host_of(url),
@@ -468,14 +507,6 @@ pub(crate) fn fault_of_status(status: u16, url: &Url, message: String) -> Fault 
         },
         _ => Fault::Status { status, message },
     }
-}
-
-/// The title of a page for people, which says what they are told: proxies and web servers answer
-/// with such pages.
-fn title(page: &str) -> Option<&str> {
-    let (_, rest) = page.split_once("<title>")?;
-    let (title, _) = rest.split_once("</title>")?;
-    Some(title)
 }
 
 /// `error` and all its causes. `io::Error` hides the error it was made of from `source()`.

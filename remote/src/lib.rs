@@ -33,6 +33,7 @@ mod http;
 mod limit;
 mod login;
 mod mirror;
+mod no_proxy;
 mod options;
 mod provenance;
 mod proxy;

@@ -2,19 +2,22 @@
 //! a password (RFC 7617).
 
 use std::collections::HashSet;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use http::{HeaderName, HeaderValue, header};
+use kubepkg_core::location::CanonicalUrl;
 use url::Url;
 
 use crate::address::host_of;
 use crate::client::{Client, Inner};
 use crate::credentials::Known;
 use crate::error::{Given, RemoteError};
+use crate::fetch::web_url;
 use crate::http::{Ask, Way, Whole};
+use crate::tls::Line;
 
 /// `Bearer …`.
 pub(crate) fn bearer(token: &str) -> Option<HeaderValue> {
@@ -50,28 +53,76 @@ impl LoggedIn {
     }
 }
 
+/// How to access a Helm repository. As in Helm, its password and client certificate apply to every
+/// path on its host, and its authorities to every host that its index names.
+#[derive(Clone)]
+pub(crate) struct RepositoryAccess {
+    /// The URL of the index, with its secrets.
+    pub(crate) index: Url,
+    line: Option<Arc<Line>>,
+    /// `helm repo add --pass-credentials`: other hosts get the password too.
+    pass_credentials: bool,
+}
+
 /// A file of a web server that may want to know who asks. Nothing is shown to a server that
 /// did not ask, nor to one that a redirect led to.
 pub(crate) struct Login<'c> {
     inner: &'c Inner,
     ask: Ask,
+    /// The index of the Helm repository whose password applies to this file.
+    index: Option<Url>,
     /// Whether `ask` carries a password.
     shown: bool,
 }
 
 impl Client {
-    /// Begins to ask for `url`.
-    pub(crate) async fn login(&self, url: Url) -> Login<'_> {
+    /// How to access the Helm repository `url`, by the URL and by what `helm repo add` stored.
+    pub(crate) fn repository_access(
+        &self,
+        url: &CanonicalUrl,
+    ) -> Result<RepositoryAccess, RemoteError> {
         let inner = &*self.inner;
+        let stored = inner.access.credentials.helm_repository(url);
+        let url = stored
+            .filter(|_| !url.has_secrets())
+            .map_or(url, |stored| &stored.url);
+        let mut index = web_url(&url.with_secrets())?;
+        index.set_path(&format!("{}/index.yaml", url.path().trim_end_matches('/')));
+        let line = match (inner.settings.line(url.host()), stored) {
+            (None, Some(stored)) => stored.line(&inner.certificates)?,
+            (line, _) => line,
+        };
+        Ok(RepositoryAccess {
+            index,
+            line,
+            pass_credentials: stored.is_some_and(|stored| stored.pass_credentials),
+        })
+    }
+
+    /// Prepares a request for `url`, which may be a file of a Helm `repository`.
+    pub(crate) async fn login(&self, url: Url, repository: Option<&RepositoryAccess>) -> Login<'_> {
+        let inner = &*self.inner;
+        let host = host_of(&url);
+        let same_origin = repository.is_some_and(|access| access.index.origin() == url.origin());
         let mut ask = Ask::get(url);
-        let line = inner.settings.line(&host_of(&ask.url));
-        ask.line = line.map_or(Way::Own, Way::Host);
+        let inherited = repository.and_then(|access| access.line.clone());
+        ask.line = match (inner.settings.line(&host), inherited) {
+            (Some(line), _) => Way::Host(line),
+            (None, Some(line)) if same_origin => Way::Host(line),
+            (None, line @ Some(_)) => Way::NamedBy(line),
+            (None, None) => Way::Own,
+        };
+        let mirror = inner.mirror.as_ref();
+        ask.detect_tls = mirror.is_some_and(|mirror| mirror.detect_tls && mirror.host == host);
+        let repository = repository.filter(|access| same_origin || access.pass_credentials);
         let mut login = Login {
             inner,
+            index: repository.map(|access| access.index.clone()),
+            // The HTTP library turns a user in the URL into an `Authorization` header.
+            shown: !ask.url.username().is_empty(),
             ask,
-            shown: false,
         };
-        if inner.logged_in.at(&login.origin()) {
+        if !login.shown && inner.logged_in.at(&login.origin()) {
             login.show(&login.known().await);
         }
         login
@@ -83,9 +134,10 @@ impl Client {
         &self,
         place: &str,
         url: Url,
+        repository: Option<&RepositoryAccess>,
         limit: u64,
     ) -> Result<Whole, RemoteError> {
-        let mut login = self.login(url).await;
+        let mut login = self.login(url, repository).await;
         loop {
             match self.inner.http.get_asked(place, login.ask(), limit).await {
                 Ok(whole) => {
@@ -137,8 +189,14 @@ impl Login<'_> {
     }
 
     async fn known(&self) -> Known {
-        let account = format!("{}{}", host_of(&self.ask.url), self.ask.url.path());
-        self.inner.access.credentials.of(&account).await
+        let credentials = &self.inner.access.credentials;
+        let account = |url: &Url| format!("{}{}", host_of(url), url.path());
+        if let Some(index) = &self.index
+            && let known @ Known::Password { .. } = credentials.of(&account(index)).await
+        {
+            return known;
+        }
+        credentials.of(&account(&self.ask.url)).await
     }
 
     fn show(&mut self, known: &Known) -> bool {

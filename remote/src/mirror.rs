@@ -5,20 +5,18 @@
 //! `/healthz`.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
 use http::HeaderValue;
-use kubepkg_core::location::{CanonicalUrl, mirror_repository};
+use kubepkg_core::index::MAX_INDEX;
+use kubepkg_core::location::{CanonicalUrl, host_element, mirror_repository};
 use serde::Deserialize;
 use tokio::sync::{Mutex, OnceCell};
 use url::Url;
 
 use crate::address::PlainHosts;
+use crate::client::Client;
 use crate::error::{Fault, RemoteError};
 use crate::fetch::Fetched;
-use crate::host_settings::HostSettings;
-use crate::http::{Ask, Http, Way};
-use crate::tls::Line;
 
 /// What a kubepkg mirror calls itself at `/healthz`.
 const SERVICE: &str = "kubepkg-mirror";
@@ -44,8 +42,8 @@ pub(crate) struct Mirror {
     pub(crate) host: String,
     /// Repositories begin with this: empty, or elements that each end with `/`.
     pub(crate) prefix: String,
-    /// Certificates and headers of its own.
-    line: Option<Arc<Line>>,
+    /// The URL names no scheme and the host is loopback, so it may use TLS after all.
+    pub(crate) detect_tls: bool,
     kubepkg: OnceCell<bool>,
     /// Where the repository files of a folder come from. The first file asked for in a folder
     /// decides for all, so that an index and its signature are never taken from two places.
@@ -57,8 +55,31 @@ pub(crate) struct Mirror {
 enum Origin {
     /// From their own place.
     Upstream,
-    /// From the mirror, out of this set where it names one.
-    Mirror(Option<HeaderValue>),
+    /// From the mirror.
+    Mirror {
+        /// The first file that was read.
+        index: Url,
+        /// The set that it belonged to.
+        set: Option<HeaderValue>,
+    },
+}
+
+impl Client {
+    /// The mirror to ask for `url` first. Local files are read where they are.
+    pub(crate) fn mirror_for(&self, url: &CanonicalUrl) -> Option<&Mirror> {
+        self.inner
+            .mirror
+            .as_ref()
+            .filter(|_| url.scheme() != "file")
+    }
+
+    /// Explains why `url` was requested upstream, which fails behind an air gap.
+    pub(crate) fn not_mirrored(&self, url: &CanonicalUrl, error: RemoteError) -> RemoteError {
+        match self.mirror_for(url) {
+            Some(mirror) => error.with_note(&format!("not in the mirror {}", mirror.shown())),
+            None => error,
+        }
+    }
 }
 
 impl Mirror {
@@ -81,25 +102,12 @@ impl Mirror {
         };
         Ok(Mirror {
             scheme,
+            detect_tls: url.scheme() == "oci" && plain.detects_tls(&host),
             host,
             prefix,
-            line: None,
             kubepkg: OnceCell::new(),
             folders: Mutex::default(),
         })
-    }
-
-    /// The same, reached as `settings` say of its host.
-    pub(crate) fn with_line(mut self, settings: &HostSettings) -> Mirror {
-        self.line = settings.line(&self.host);
-        self
-    }
-
-    /// A request for one of its files.
-    pub(crate) fn ask(&self, url: Url) -> Ask {
-        let mut ask = Ask::get(url);
-        ask.line = self.line.clone().map_or(Way::Own, Way::Host);
-        ask
     }
 
     /// For messages.
@@ -115,14 +123,16 @@ impl Mirror {
 
     /// Whether this is a kubepkg mirror. A registry below a path is not: its host serves
     /// others as well.
-    async fn is_kubepkg(&self, http: &Http) -> Result<bool, RemoteError> {
+    async fn is_kubepkg(&self, client: &Client) -> Result<bool, RemoteError> {
         if !self.prefix.is_empty() {
             return Ok(false);
         }
         let ask = || async {
             let url = self.url("healthz")?;
-            let ask = self.ask(url);
-            match http.get_asked(&self.shown(), &ask, MAX_HEALTH).await {
+            match client
+                .get_logged_in(&self.shown(), url, None, MAX_HEALTH)
+                .await
+            {
                 Ok(whole) => Ok(serde_json::from_slice(&whole.bytes)
                     .is_ok_and(|health: Health| health.service == SERVICE)),
                 // Anything that answers at all is a registry, just not one of ours.
@@ -136,71 +146,71 @@ impl Mirror {
         self.kubepkg.get_or_try_init(ask).await.copied()
     }
 
-    /// The address of `file` of what lies at `url` upstream, in `area` of a kubepkg mirror.
-    /// `None` when this is another registry, or the location has no place in a mirror.
-    pub(crate) async fn beside(
+    /// The URL at which a kubepkg mirror serves the index of the Helm repository `url`.
+    pub(crate) async fn helm_index_url(
         &self,
-        http: &Http,
-        area: &str,
+        client: &Client,
         url: &CanonicalUrl,
-        file: &str,
     ) -> Result<Option<Url>, RemoteError> {
-        if !self.is_kubepkg(http).await? {
-            return Ok(None);
-        }
         match mirror_repository(url.host(), url.path()) {
-            Ok(location) => self.url(&format!("{area}/{location}/{file}")).map(Some),
-            Err(_) => Ok(None),
+            Ok(location) if self.is_kubepkg(client).await? => {
+                self.url(&format!("charts/{location}/index.yaml")).map(Some)
+            }
+            _ => Ok(None),
         }
     }
 
-    /// The repository file `url` from this mirror; `None` when it has to be fetched at its
-    /// own place.
+    /// The repository file `url` from this mirror; `None` if it has to be fetched upstream.
     pub(crate) async fn repository_file(
         &self,
-        http: &Http,
+        client: &Client,
         url: &CanonicalUrl,
         limit: u64,
     ) -> Result<Option<Fetched>, RemoteError> {
-        let folder = url.sibling("");
-        let Ok(upstream) = folder.parse::<CanonicalUrl>() else {
-            return Ok(None);
-        };
-        let mut folders = self.folders.lock().await;
-        // `root/1.yaml` lies below the folder of the index and comes from where that came.
-        let known = folders
-            .iter()
-            .find(|(known, _)| folder.starts_with(known.as_str()))
-            .map(|(known, origin)| (known.clone(), origin.clone()));
-        if let Some((_, Origin::Upstream)) = known {
-            return Ok(None);
-        }
-        let name = url.file_name();
-        let Some(target) = self.beside(http, "repositories", &upstream, name).await? else {
-            return Ok(None);
+        let target = match host_element(url.host()) {
+            // Unlike charts and images, these files keep their upstream path unchanged.
+            Some(host) if self.is_kubepkg(client).await? => {
+                self.url(&format!("repositories/{host}{}", url.path()))?
+            }
+            _ => return Ok(None),
         };
         let place = format!("{url} (through {})", self.shown());
-        if let Some((known, Origin::Mirror(set))) = known {
-            drop(folders);
-            let whole = http.get_asked(&place, &self.ask(target), limit).await?;
-            if whole.headers.get(SET) != set.as_ref() {
-                // what came before is of another set: whoever reads this folder begins anew
-                self.folders.lock().await.remove(&known);
-                return Err(RemoteError::new(place, Fault::Changed));
+        let get = |url, limit| client.get_logged_in(&place, url, None, limit);
+        let mut folders = self.folders.lock().await;
+        let folder = url.sibling("");
+        // `root/1.yaml` belongs to the index one folder up.
+        let above = folder
+            .strip_suffix("root/")
+            .filter(|above| folders.contains_key(*above));
+        let folder = above.unwrap_or(&folder);
+        match folders.get(folder).cloned() {
+            Some(Origin::Upstream) => Ok(None),
+            Some(Origin::Mirror { index, set }) => {
+                drop(folders);
+                let file = get(target, limit).await?;
+                // Indexes in one folder have a set each and share their roots, so a different
+                // set means a new import only if the index has changed too.
+                if file.headers.get(SET) != set.as_ref()
+                    && get(index, MAX_INDEX).await?.headers.get(SET) != set.as_ref()
+                {
+                    self.folders.lock().await.remove(folder);
+                    return Err(RemoteError::new(&*place, Fault::Changed));
+                }
+                Ok(Some(file.into()))
             }
-            return Ok(Some(whole.into()));
+            None => match get(target.clone(), limit).await {
+                Ok(file) => {
+                    let set = file.headers.get(SET).cloned();
+                    folders.insert(folder.to_owned(), Origin::Mirror { index: target, set });
+                    Ok(Some(file.into()))
+                }
+                Err(error) if error.is_not_found() => {
+                    folders.insert(folder.to_owned(), Origin::Upstream);
+                    Ok(None)
+                }
+                Err(error) => Err(error),
+            },
         }
-        let found = match http.get_asked(&place, &self.ask(target), limit).await {
-            Ok(whole) => Some(whole),
-            Err(error) if error.is_not_found() => None,
-            Err(error) => return Err(error),
-        };
-        let origin = match &found {
-            Some(whole) => Origin::Mirror(whole.headers.get(SET).cloned()),
-            None => Origin::Upstream,
-        };
-        folders.insert(folder, origin);
-        Ok(found.map(Fetched::from))
     }
 }
 

@@ -7,29 +7,43 @@ use std::io;
 use bytes::Bytes;
 use kubepkg_core::chart::MAX_PROVENANCE;
 use kubepkg_core::location::redacted;
+use kubepkg_core::{Descriptor, Reference};
 
 use crate::charts::ChartFetched;
 use crate::client::Client;
 use crate::error::{Fault, RemoteError};
+use crate::login::RepositoryAccess;
 
-/// Where a provenance file would be. Its address may carry a secret in its query.
+/// Where a provenance file would be.
 #[derive(Clone)]
-pub(crate) struct Beside(String);
+pub(crate) enum Location {
+    /// At a URL, which may hold secrets.
+    Url(String, Option<RepositoryAccess>),
+    /// In the registry that a Helm index names for the chart.
+    Layer(Reference, Box<Descriptor>),
+}
 
-impl fmt::Debug for Beside {
+impl fmt::Debug for Location {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&redacted(&self.0))
+        f.write_str(&self.redacted())
     }
 }
 
-impl Beside {
+impl Location {
+    fn redacted(&self) -> String {
+        match self {
+            Location::Url(url, _) => redacted(url),
+            Location::Layer(chart, layer) => format!("oci://{}", chart.at(layer.digest)),
+        }
+    }
+
     /// Beside the archive at `address`, with the same query.
-    pub(crate) fn of_archive(address: &str) -> Beside {
+    pub(crate) fn beside(address: &str, access: Option<RepositoryAccess>) -> Location {
         let (path, rest) = match address.find(['?', '#']).filter(|_| is_web(address)) {
             Some(at) => address.split_at(at),
             None => (address, ""),
         };
-        Beside(format!("{path}.prov{rest}"))
+        Location::Url(format!("{path}.prov{rest}"), access)
     }
 }
 
@@ -68,11 +82,18 @@ impl Client {
     /// What went wrong on the way, which may be gone another time. That there is no such file,
     /// or none of at most [`MAX_PROVENANCE`] bytes, is an answer.
     pub async fn provenance(&self, chart: &ChartFetched) -> Result<Provenance, RemoteError> {
-        let Some(Beside(address)) = &chart.provenance else {
+        let Some(location) = &chart.provenance else {
             return Ok(Provenance::None);
         };
-        let url = redacted(address);
-        match self.fetch_at(address, MAX_PROVENANCE).await {
+        let url = location.redacted();
+        let (address, access) = match location {
+            Location::Url(address, access) => (address, access.as_ref()),
+            Location::Layer(chart, layer) => {
+                let bytes = self.registry().blob(chart, layer, MAX_PROVENANCE).await?;
+                return Ok(Provenance::File { url, bytes });
+            }
+        };
+        match self.fetch_at(address, access, MAX_PROVENANCE).await {
             Ok(fetched) => Ok(Provenance::File {
                 url,
                 bytes: fetched.bytes,
@@ -129,9 +150,10 @@ mod tests {
             ),
             ("file:///srv/a?b/c#1.tgz", "file:///srv/a?b/c#1.tgz.prov"),
         ] {
-            assert_eq!(Beside::of_archive(archive).0, want);
+            let location = Location::beside(archive, None);
+            assert!(matches!(location, Location::Url(url, _) if url == want));
         }
-        let secret = Beside::of_archive("https://a.example/b.tgz?token=secret");
+        let secret = Location::beside("https://a.example/b.tgz?token=secret", None);
         assert!(!format!("{secret:?}").contains("secret"));
     }
 }

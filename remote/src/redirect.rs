@@ -35,8 +35,8 @@ pub(crate) fn target(ask: &Ask, response: &Response) -> Option<Url> {
     ask.url.join(location).ok()
 }
 
-/// `ask`, sent on to `next`. At another host, or another port, credentials stay behind, and so
-/// do the settings of the first host.
+/// `ask`, redirected to `next`. Credentials, headers and the client certificate do not go to
+/// another host or port; the trusted authorities do.
 pub(crate) fn hop(ask: &Ask, next: Url) -> Ask {
     let mut hop = ask.clone();
     if next.scheme() != ask.url.scheme() || host_of(&next) != host_of(&ask.url) {
@@ -47,7 +47,7 @@ pub(crate) fn hop(ask: &Ask, next: Url) -> Ask {
         ] {
             hop.headers.remove(secret);
         }
-        hop.line = crate::http::Way::Foreign;
+        hop.line = hop.line.onward();
     }
     hop.url = next;
     hop

@@ -11,16 +11,19 @@ mod helper;
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::reference::{DOCKER_HUB, canonical_host};
 use serde::Deserialize;
 use tokio::sync::OnceCell;
 
+use self::helm::HelmRepository;
 use crate::error::{Fault, RemoteError, shown};
+use crate::fetch::read_text;
 
 /// What Docker calls its Hub where it keeps credentials.
 const DOCKER_HUB_LOGIN: &str = "https://index.docker.io/v1/";
@@ -79,6 +82,7 @@ pub(crate) struct Credentials {
     /// The programs that keep the credentials of every other host.
     stores: Vec<String>,
     answers: Answers,
+    helm: Vec<HelmRepository>,
 }
 
 #[derive(Deserialize)]
@@ -107,20 +111,30 @@ impl Credentials {
     /// `repositories.yaml`).
     pub(crate) fn load(docker: &[PathBuf], helm: &[PathBuf]) -> Result<Credentials, RemoteError> {
         let mut all = Credentials::default();
+        let invalid = |path, why| RemoteError::in_file(path, Fault::Credentials(why));
         for path in docker {
-            let read =
-                bounded(path).and_then(|text| all.add_docker(&text).map_err(Fault::Credentials));
-            read.map_err(|fault| RemoteError::new(path.display().to_string(), fault))?;
+            let text = read_text(path, MAX_CONFIG, Fault::Credentials)?;
+            all.add_docker(text.as_bytes())
+                .map_err(|why| invalid(path, why))?;
         }
         for path in helm {
-            let read = bounded(path).and_then(|text| helm::read(&text).map_err(Fault::Credentials));
-            let found =
-                read.map_err(|fault| RemoteError::new(path.display().to_string(), fault))?;
-            for (url, known) in found {
-                all.add(web_place(&url), Entry::Here(known));
+            let text = read_text(path, MAX_CONFIG, Fault::Credentials)?;
+            for repository in helm::read(text.as_bytes()).map_err(|why| invalid(path, why))? {
+                if let Some(login) = repository.login.clone() {
+                    all.add(web_place(repository.url.as_str()), Entry::Here(login));
+                }
+                all.helm.push(repository);
             }
         }
         Ok(all)
+    }
+
+    /// What `helm repo add` stored for the repository `url`.
+    pub(crate) fn helm_repository(&self, url: &CanonicalUrl) -> Option<&HelmRepository> {
+        let url = url.as_str().trim_end_matches('/');
+        self.helm
+            .iter()
+            .find(|stored| stored.url.as_str().trim_end_matches('/') == url)
     }
 
     fn add(&mut self, place: String, entry: Entry) {
@@ -128,6 +142,10 @@ impl Credentials {
     }
 
     fn add_docker(&mut self, text: &[u8]) -> Result<(), String> {
+        // Docker accepts an empty file.
+        if text.trim_ascii().is_empty() {
+            return Ok(());
+        }
         let config: Config = serde_json::from_slice(text).map_err(|e| {
             // serde_json quotes what it found there, which may be a secret.
             format!(
@@ -214,13 +232,6 @@ impl Credentials {
             .await
             .clone()
     }
-}
-
-fn bounded(path: &Path) -> Result<Vec<u8>, Fault> {
-    if std::fs::metadata(path).map_err(Fault::File)?.len() > MAX_CONFIG {
-        return Err(Fault::TooLarge { limit: MAX_CONFIG });
-    }
-    std::fs::read(path).map_err(Fault::File)
 }
 
 fn checked(program: String) -> Result<String, String> {

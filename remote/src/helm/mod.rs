@@ -26,7 +26,7 @@ const MAX_URLS: usize = 8;
 pub(crate) struct HelmVersion {
     /// As the index spells it.
     pub(crate) version: String,
-    /// The addresses of its archive, absolute or relative to the index; at least one.
+    /// The addresses of its archive, absolute or relative to the index.
     pub(crate) urls: Vec<String>,
     /// The SHA-256 of its archive, where the index gives one that reads.
     pub(crate) digest: Option<Digest>,
@@ -39,10 +39,10 @@ impl HelmVersion {
                 .filter(|text| !text.is_empty())
                 .map(String::from)
         };
-        let Value::List(urls) = &node.member("urls")?.value else {
-            return None;
+        let urls = match node.member("urls").map(|urls| &urls.value) {
+            Some(Value::List(urls)) => urls.iter().filter_map(text).take(MAX_URLS).collect(),
+            _ => Vec::new(),
         };
-        let urls: Vec<String> = urls.iter().filter_map(text).take(MAX_URLS).collect();
         // `helm repo index` writes the bare digits, other tools with the algorithm
         let digest = node.member("digest").and_then(text);
         let digest = digest.and_then(|digest| {
@@ -54,7 +54,6 @@ impl HelmVersion {
             version: node.member("version").and_then(text)?,
             urls,
         })
-        .filter(|version| !version.urls.is_empty())
     }
 }
 
@@ -63,8 +62,7 @@ impl HelmVersion {
 pub(crate) struct HelmIndex(BTreeMap<String, Vec<HelmVersion>>);
 
 impl HelmIndex {
-    /// Reads a whole `index.yaml` as Helm does. Entries without version or address are passed
-    /// over, as Helm passes over them.
+    /// Reads a whole `index.yaml` as Helm does. Entries without a version are skipped.
     pub(crate) fn read(bytes: &[u8]) -> Result<HelmIndex, String> {
         let root = go::parse(bytes).map_err(|e| format!("it is no Helm index: {e}"))?;
         let mut index = HelmIndex::default();
@@ -98,29 +96,34 @@ impl HelmIndex {
     /// The entry for `version` of `name`; the error says what there is instead.
     pub(crate) fn find(&self, name: &str, version: &str) -> Result<&HelmVersion, String> {
         // Helm passes over what is no version, so nobody can install it
-        if let Err(error) = Version::parse(version) {
+        if Version::parse(version).is_err() {
             return Err(format!(
-                "\"{}\" is no version Helm knows: {error}",
+                "\"{}\" is not an exact version such as 1.2.3",
                 shown(version)
             ));
         }
         let Some(versions) = self.0.get(name) else {
             return Err(format!("the repository has no chart \"{}\"", shown(name)));
         };
-        let exact = versions.iter().find(|entry| entry.version == version);
-        let bare = |text: &str| text.strip_prefix('v').unwrap_or(text).to_owned();
-        let found = exact.or_else(|| {
-            let wanted = bare(version);
-            versions.iter().find(|entry| bare(&entry.version) == wanted)
-        });
-        found.ok_or_else(|| {
-            let some: Vec<String> = versions.iter().take(5).map(|e| shown(&e.version)).collect();
-            format!(
-                "the repository has no version {} of it, but for example {}",
-                shown(version),
-                some.join(", ")
-            )
-        })
+        let usable = || versions.iter().filter(|entry| !entry.urls.is_empty());
+        let bare = version.trim_start_matches('v');
+        let matches = |entry: &HelmVersion| entry.version.trim_start_matches('v') == bare;
+        let exact = usable().find(|entry| entry.version == version);
+        if let Some(entry) = exact.or_else(|| usable().find(|entry| matches(entry))) {
+            return Ok(entry);
+        }
+        let version = shown(version);
+        if versions.iter().any(matches) {
+            return Err(format!(
+                "version {version} has no download address in the repository's index"
+            ));
+        }
+        let mut message = format!("the repository has no version {version} of this chart");
+        let others: Vec<String> = usable().take(5).map(|e| shown(&e.version)).collect();
+        if !others.is_empty() {
+            message += &format!("; its versions include {}", others.join(", "));
+        }
+        Err(message)
     }
 }
 
@@ -147,12 +150,13 @@ entries:
         assert_eq!(index.find("web", "1.0.0").unwrap().urls[1], "second");
         let four = index.find("web", "1.0.0.0").unwrap_err();
         assert!(
-            four.contains("1.0.0.0") && four.contains("no version"),
+            four.contains("1.0.0.0") && four.contains("exact version"),
             "{four}"
         );
         assert_eq!(url("v1.0.0"), Ok("charts/web-v1.0.0.tgz"));
         assert_eq!(url("v2"), Ok("web-2.tgz"));
-        assert!(url("3.0.0").unwrap_err().contains("v1.0.0"));
+        assert!(url("3.0.0").unwrap_err().contains("no download address"));
+        assert!(url("4.0.0").unwrap_err().ends_with("v1.0.0, 1.0.0, 2"));
         assert!(index.find("nginx", "1").unwrap_err().contains("nginx"));
     }
 

@@ -1,5 +1,5 @@
 //! One `hosts.toml`, as containerd reads it (its documentation, "Registry Configuration").
-//! What has no meaning here (`dial_timeout`, the capability `push`) is passed over.
+//! Settings without a meaning here, such as `dial_timeout`, are ignored.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -24,6 +24,8 @@ pub(super) struct Settings {
     pub(super) pull: bool,
     /// Whether it is asked what a tag points at.
     pub(super) resolve: bool,
+    /// Whether it accepts pushes.
+    pub(super) push: bool,
     /// Whether its path is the whole path of the API.
     pub(super) override_path: bool,
     /// Files of certificate authorities.
@@ -34,6 +36,19 @@ pub(super) struct Settings {
     pub(super) headers: Vec<(String, String)>,
     /// Whether containerd does without checking the certificate. We never do.
     pub(super) skip_verify: bool,
+}
+
+impl Settings {
+    /// These settings, completed by the certificates and headers of `other` for the same address.
+    pub(super) fn completed_by(&self, other: &Settings) -> Settings {
+        let mut settings = self.clone();
+        settings.ca.extend_from_slice(&other.ca);
+        settings.client.extend_from_slice(&other.client);
+        if settings.headers.is_empty() {
+            settings.headers.clone_from(&other.headers);
+        }
+        settings
+    }
 }
 
 impl Default for Settings {
@@ -63,7 +78,7 @@ struct Wire {
 #[derive(Default, Deserialize)]
 #[serde(default)]
 struct Wired {
-    capabilities: Option<Vec<String>>,
+    capabilities: Vec<String>,
     ca: OneOrMany,
     client: Clients,
     header: BTreeMap<String, OneOrMany>,
@@ -97,7 +112,7 @@ impl OneOrMany {
 #[serde(untagged)]
 enum Clients {
     Files(OneOrMany),
-    Pairs(Vec<Vec<String>>),
+    Pairs(Vec<OneOrMany>),
 }
 
 impl Default for Clients {
@@ -113,7 +128,7 @@ impl Clients {
             Clients::Pairs(pairs) => pairs
                 .into_iter()
                 .filter_map(|pair| {
-                    let mut pair = pair.into_iter();
+                    let mut pair = pair.all().into_iter();
                     let certificate = pair.next()?;
                     Some((certificate, pair.next().filter(|key| !key.is_empty())))
                 })
@@ -124,13 +139,14 @@ impl Clients {
 
 impl Wired {
     fn settings(self) -> Settings {
-        let capability = |name: &str| match &self.capabilities {
-            Some(named) => named.iter().any(|capability| capability == name),
-            None => true,
+        let capability = |name: &str| {
+            let listed = &self.capabilities;
+            listed.is_empty() || listed.iter().any(|one| one.eq_ignore_ascii_case(name))
         };
         Settings {
             pull: capability("pull"),
             resolve: capability("resolve"),
+            push: capability("push"),
             override_path: self.override_path,
             ca: self.ca.all(),
             client: self.client.all(),
@@ -165,7 +181,7 @@ impl File {
         Ok(File {
             server: wire.server.filter(|server| !server.is_empty()),
             own: Wired {
-                capabilities: None,
+                capabilities: Vec::new(),
                 ca: wire.ca,
                 client: wire.client,
                 header: wire.header,
@@ -232,6 +248,18 @@ ca = "docker.crt"
         let second = &file.hosts[1].1;
         assert!(second.pull && second.resolve && second.skip_verify);
         assert_eq!(second.client, [("e.pem".to_owned(), None)]);
+    }
+
+    #[test]
+    fn no_capabilities_means_all_and_case_is_ignored() {
+        for (list, want) in [
+            ("[]", [true; 3]),
+            ("['PULL', 'Resolve']", [true, true, false]),
+        ] {
+            let file = File::read(&format!("[host.a]\ncapabilities = {list}")).unwrap();
+            let host = &file.hosts[0].1;
+            assert_eq!([host.pull, host.resolve, host.push], want, "{list}");
+        }
     }
 
     #[test]

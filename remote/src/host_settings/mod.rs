@@ -7,20 +7,22 @@
 //! its authority with `ca` instead. Files that cannot be read are an error.
 
 mod file;
+mod servers;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use http::{HeaderMap, HeaderName, HeaderValue};
-use kubepkg_core::location::redacted;
 use kubepkg_core::reference::{DOCKER_HUB, canonical_host};
 use url::Url;
 
-use crate::error::{Fault, RemoteError, shown};
+use crate::error::{Fault, RemoteError};
+use crate::fetch::read_text;
 use crate::registry::DOCKER_HUB_API;
 use crate::tls::{Certificates, Line};
-use file::{File, Settings};
+use file::File;
+pub(crate) use servers::Server;
+use servers::Servers;
 
 /// Largest file: real ones have some hundred bytes.
 const MAX_FILE: u64 = 1 << 20;
@@ -36,31 +38,6 @@ const DEFAULT: &str = "_default";
 pub(crate) struct HostSettings {
     hosts: BTreeMap<String, Servers>,
     default: Option<Servers>,
-}
-
-/// The servers for one host.
-struct Servers {
-    mirrors: Vec<Server>,
-    /// The registry itself. In `_default` it has no address of its own unless the file gives
-    /// one.
-    origin: Server,
-    /// The file that says so.
-    file: PathBuf,
-}
-
-/// One server.
-#[derive(Clone)]
-pub(crate) struct Server {
-    /// `scheme://host[:port]`; `None` for the registry itself where nothing is said.
-    pub(crate) url: Option<Url>,
-    /// Path of the API, without a slash at its end.
-    pub(crate) base: String,
-    /// Whether it may be asked for content by digest.
-    pub(crate) pull: bool,
-    /// Whether it may be asked what a tag points at.
-    pub(crate) resolve: bool,
-    /// Certificates and headers.
-    pub(crate) line: Arc<Line>,
 }
 
 impl HostSettings {
@@ -84,13 +61,17 @@ impl HostSettings {
                 continue;
             };
             let (file, at) = read(&path)?;
-            let servers =
-                || Servers::new(&file, &path, &at, own).map_err(|fault| wrong(&at, fault));
+            let servers = |host: &str| {
+                Servers::new(host, &file, &path, &at, own).map_err(|fault| wrong(&at, fault))
+            };
             if name == DEFAULT {
-                all.default = Some(servers()?);
+                all.default = Some(servers(DEFAULT)?);
             } else if let Some(host) = host_of_folder(name) {
-                let servers = servers()?;
-                all.hosts.entry(host).or_insert(servers);
+                let servers = servers(&host)?;
+                // `docker.io` wins over the folders of Docker Hub's other names.
+                if name == DOCKER_HUB || !all.hosts.contains_key(&host) {
+                    all.hosts.insert(host, servers);
+                }
             }
         }
         Ok(all)
@@ -113,13 +94,13 @@ impl HostSettings {
     /// The registry `host` itself, and the file that says how it is reached.
     pub(crate) fn origin(&self, host: &str) -> Option<(&Server, &Path)> {
         let servers = self.of(host)?;
-        Some((&servers.origin, &servers.file))
+        Some((servers.registry(host), &servers.file))
     }
 
     /// How `host` itself is reached, for what is no registry.
     pub(crate) fn line(&self, host: &str) -> Option<Arc<Line>> {
         let servers = self.hosts.get(host)?;
-        Some(Arc::clone(&servers.origin.line))
+        Some(Arc::clone(&servers.registry(host).line))
     }
 
     /// The servers that are to be reached over plain HTTP: a file that says `http://` says
@@ -133,104 +114,15 @@ impl HostSettings {
     }
 }
 
-impl Servers {
-    fn new(file: &File, folder: &Path, at: &Path, own: &Certificates) -> Result<Servers, Fault> {
-        let unknown = own.unknown();
-        let mirrors = file
-            .hosts
-            .iter()
-            .map(|(url, settings)| Server::new(Some(url), settings, folder, &unknown))
-            .collect::<Result<_, _>>()?;
-        let origin = Server::new(file.server.as_deref(), &file.own, folder, own)?;
-        Ok(Servers {
-            mirrors,
-            origin,
-            file: at.to_owned(),
-        })
-    }
-}
-
-impl Server {
-    fn new(
-        address: Option<&str>,
-        settings: &Settings,
-        folder: &Path,
-        own: &Certificates,
-    ) -> Result<Server, Fault> {
-        let wrong = |why: String| Fault::HostSettings(why);
-        let url = address.map(parse).transpose().map_err(wrong)?;
-        let path = url.as_ref().map_or("", |url| url.path());
-        let path = path.trim_end_matches('/');
-        let base = match path {
-            path if settings.override_path || path.ends_with("/v2") => path.to_owned(),
-            path => format!("{path}/v2"),
-        };
-        let mut certificates = own.clone();
-        for ca in &settings.ca {
-            certificates
-                .trust(&folder.join(ca))
-                .map_err(|e| wrong(e.to_string()))?;
-        }
-        if let Some((certificate, key)) = settings.client.first() {
-            let key = key.as_ref().map(|key| folder.join(key));
-            certificates
-                .show(&folder.join(certificate), key.as_deref())
-                .map_err(|e| wrong(e.to_string()))?;
-        }
-        if settings.skip_verify {
-            tracing::warn!(
-                file = %folder.display(),
-                "skip_verify is not followed; name the authority of the server with `ca`"
-            );
-        }
-        let mut headers = HeaderMap::new();
-        for (name, value) in &settings.headers {
-            let name = HeaderName::try_from(name.as_str());
-            let name = name.map_err(|_| wrong("a header has no legal name".to_owned()))?;
-            let value = HeaderValue::try_from(value.as_str());
-            let mut value =
-                value.map_err(|_| wrong(format!("the value of the header {name} is not legal")))?;
-            value.set_sensitive(true);
-            headers.append(name, value);
-        }
-        Ok(Server {
-            url,
-            base,
-            pull: settings.pull,
-            resolve: settings.resolve,
-            line: Arc::new(Line::new(certificates, headers)),
-        })
-    }
-}
-
-/// An address; without a scheme it is HTTPS.
-fn parse(address: &str) -> Result<Url, String> {
-    let text = match address.contains("://") {
-        true => address.to_owned(),
-        false => format!("https://{address}"),
-    };
-    match Url::parse(&text) {
-        Ok(url) if matches!(url.scheme(), "https" | "http") && url.has_host() => Ok(url),
-        _ => Err(format!(
-            "\"{}\" is no address of a server",
-            shown(&redacted(address))
-        )),
-    }
-}
-
 /// What a folder says, and the file to name where it makes no sense.
 fn read(folder: &Path) -> Result<(File, PathBuf), RemoteError> {
     let path = folder.join("hosts.toml");
     let wrong = |fault| RemoteError::new(path.display().to_string(), fault);
-    let text = match std::fs::metadata(&path) {
-        Ok(meta) if meta.len() > MAX_FILE => {
-            return Err(wrong(Fault::TooLarge { limit: MAX_FILE }));
-        }
-        Ok(_) => std::fs::read_to_string(&path).map_err(|e| wrong(Fault::File(e)))?,
-        Err(e) if e.kind() == std::io::ErrorKind::NotFound => {
+    let text = match read_text(&path, MAX_FILE, Fault::HostSettings) {
+        Err(error) if error.is_not_found() => {
             return Ok((certificates(folder)?, folder.to_owned()));
         }
-        Err(e) => return Err(wrong(Fault::File(e))),
+        text => text?,
     };
     let file = File::read(&text).map_err(|why| wrong(Fault::HostSettings(why)))?;
     Ok((file, path))
@@ -344,6 +236,19 @@ mod tests {
         );
         let plain: Vec<&str> = settings.plain().map(Url::as_str).collect();
         assert_eq!(plain, ["http://m.example:5000/v2/docker.io"]);
+    }
+
+    #[test]
+    fn docker_hub_is_configured_by_its_own_folder_and_api_host() {
+        let hub = "server = 'https://docker.io'\n[host.'https://registry-1.docker.io']";
+        let settings = load(&[
+            ("docker.io/hosts.toml", hub),
+            ("registry-1.docker.io/hosts.toml", "[host.'a.example']"),
+            ("index.docker.io/hosts.toml", "[host.'b.example']"),
+        ])
+        .unwrap();
+        let (registry, _) = settings.origin("docker.io").unwrap();
+        assert_eq!(host_of(registry.url.as_ref().unwrap()), DOCKER_HUB_API);
     }
 
     #[test]

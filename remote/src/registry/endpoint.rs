@@ -6,9 +6,10 @@ use kubepkg_core::Reference;
 use kubepkg_core::location::mirror_image;
 use url::Url;
 
-use crate::address::{PlainHosts, host_of};
+use crate::address::{PlainHosts, host_of, is_registry_url};
 use crate::error::{Fault, Given, RemoteError};
 use crate::host_settings::{HostSettings, Server, origin};
+use crate::http::{Ask, Way};
 use crate::mirror::Mirror;
 use crate::tls::Line;
 
@@ -32,8 +33,10 @@ pub(crate) struct Endpoint {
     ns: Option<String>,
     /// Certificates and headers of its own.
     pub(crate) line: Option<Arc<Line>>,
-    /// Nobody else can be asked.
-    pub(crate) last: bool,
+    /// It is the registry itself or the only server: it gets all retries and is never skipped.
+    pub(crate) primary: bool,
+    /// See [`Ask::detect_tls`].
+    detect_tls: bool,
     /// It is also written to.
     push: bool,
     /// The mirror it goes through, for messages.
@@ -97,7 +100,7 @@ impl Routes<'_> {
         let host = reference.host();
         if let Some((server, file)) = self.settings.origin(host)
             && let Some(url) = &server.url
-            && ![host, origin(host)].iter().any(|host| is_host(url, host))
+            && !is_registry_url(url, host)
         {
             let why = format!(
                 "its `server` is {}, and what is pushed to {host} goes to that itself; name a \
@@ -109,7 +112,7 @@ impl Routes<'_> {
                 Fault::HostSettings(why),
             ));
         }
-        let server = self.settings.servers(host).pop();
+        let server = self.settings.origin(host).map(|(server, _)| server.clone());
         Ok(Endpoint {
             push: true,
             ..self.own(server, reference)
@@ -124,10 +127,7 @@ impl Routes<'_> {
                 ..self.direct(reference)
             })
         });
-        Endpoint {
-            last: true,
-            ..own.unwrap_or_else(|| self.direct(reference))
-        }
+        own.unwrap_or_else(|| self.direct(reference))
     }
 
     fn through(&self, mirror: &Mirror, reference: &Reference) -> Result<Endpoint, RemoteError> {
@@ -142,7 +142,8 @@ impl Routes<'_> {
             repository,
             ns: None,
             line: self.settings.line(&mirror.host),
-            last: true,
+            primary: true,
+            detect_tls: mirror.detect_tls,
             push: false,
             through: Some(mirror.shown()),
         })
@@ -158,7 +159,8 @@ impl Routes<'_> {
             account: reference.repository(),
             ns: None,
             line: None,
-            last: true,
+            primary: true,
+            detect_tls: self.plain.detects_tls(host),
             push: false,
             through: None,
         }
@@ -169,7 +171,7 @@ impl Routes<'_> {
         let url = server.url.as_ref()?;
         let host = host_of(url);
         let repository = reference.path().to_owned();
-        let own = host == origin(reference.host());
+        let own = is_registry_url(url, reference.host());
         let account = match own {
             true => reference.repository(),
             false => format!("{host}/{repository}"),
@@ -185,7 +187,8 @@ impl Routes<'_> {
             // a server that stands for several registries is told which is meant
             ns: (!own).then(|| reference.host().to_owned()),
             base: server.base.clone(),
-            last: false,
+            primary: server.primary,
+            detect_tls: false,
             push: false,
             line: Some(Arc::clone(&server.line)),
             through: (!own).then(|| format!("{}://{host}{}", url.scheme(), server.base)),
@@ -204,6 +207,23 @@ fn is_host(url: &Url, host: &str) -> bool {
 }
 
 impl Endpoint {
+    /// A GET request with the settings of this server. Another host, as an upload location may
+    /// name, gets only its authorities.
+    pub(crate) fn ask(&self, url: Url) -> Ask {
+        let way = self.line.clone().map_or(Way::Own, Way::Host);
+        let here = self.is_at(&url);
+        Ask {
+            line: if here { way } else { way.onward() },
+            detect_tls: here && self.detect_tls,
+            ..Ask::get(url)
+        }
+    }
+
+    /// Whether both are the same server, listed twice or under two names of Docker Hub.
+    pub(crate) fn is_same_server(&self, other: &Endpoint) -> bool {
+        self.account == other.account && self.base == other.base
+    }
+
     /// `what` as messages name it.
     pub(crate) fn place(&self, what: &str) -> String {
         match &self.through {
@@ -260,13 +280,7 @@ impl Endpoint {
 
     /// Whether `url` is at this registry and not where it redirected to.
     pub(crate) fn is_at(&self, url: &Url) -> bool {
-        let default = if self.scheme == "https" {
-            ":443"
-        } else {
-            ":80"
-        };
-        let host = self.host.strip_suffix(default).unwrap_or(&self.host);
-        url.scheme() == self.scheme && host_of(url) == host
+        (url.scheme() == self.scheme || self.detect_tls) && is_host(url, &self.host)
     }
 
     pub(crate) fn denied(

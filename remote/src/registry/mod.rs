@@ -33,7 +33,7 @@ pub use referrers::{MAX_REFERRERS, Referrer};
 use crate::client::Inner;
 use crate::credentials::{Credentials, Known};
 use crate::error::{Fault, Given, RemoteError};
-use crate::http::{Answer, Ask, Way, Whole, fault_of_status};
+use crate::http::{Answer, Ask, Whole, fault_of_status};
 use crate::login::{basic, bearer};
 use crate::retry::Tries;
 use challenge::Challenge;
@@ -162,15 +162,7 @@ impl Registry {
     /// (Docker Hub does not count those as pulls), else by reading the manifest. A digest
     /// answered to a HEAD is the registry's word; read the manifest by it to be sure.
     pub async fn resolve(&self, reference: &Reference) -> Result<Descriptor, RemoteError> {
-        let servers = self.servers(reference, Purpose::of(reference))?;
-        self.resolve_from(servers, reference).await
-    }
-
-    async fn resolve_from(
-        &self,
-        mut servers: Servers,
-        reference: &Reference,
-    ) -> Result<Descriptor, RemoteError> {
+        let mut servers = self.servers(reference, Purpose::of(reference))?;
         loop {
             match self.resolve_at(servers.at(), reference).await {
                 Err(error) => servers.next(error)?,
@@ -208,17 +200,16 @@ impl Registry {
 
     /// How often `at` is asked: where there is somebody else to ask, once.
     fn tries(&self, at: &Endpoint) -> Tries {
-        match at.last {
+        match at.primary {
             true => self.inner.http.tries(),
             false => Tries::once(),
         }
     }
 
     fn ask(&self, at: &Endpoint, place: &str, path: &str) -> Result<Ask, RemoteError> {
-        let mut ask = Ask::get(at.url(place, path)?);
+        let mut ask = at.ask(at.url(place, path)?);
         ask.headers
             .insert(header::ACCEPT, HeaderValue::from_static(ACCEPT));
-        ask.line = at.line.clone().map_or(Way::Own, Way::Host);
         Ok(ask)
     }
 
@@ -273,6 +264,9 @@ impl Registry {
                 return Ok(answer);
             }
             let challenges = challenges(answer.response.headers());
+            if ask.optional_route && status == StatusCode::UNAUTHORIZED && challenges.is_empty() {
+                return Ok(answer);
+            }
             let message = answer.words().await;
             let known = access.credentials.of(&at.account).await;
             if status == StatusCode::UNAUTHORIZED && !asked_again {

@@ -10,7 +10,6 @@ use kubepkg_core::Reference;
 use super::Registry;
 use super::endpoint::{Endpoint, Purpose, Routes};
 use crate::error::{Fault, RemoteError};
-use crate::http::{Ask, Way};
 
 /// How long a mirror that failed is not asked: without that, a dead one would cost every
 /// request the time it takes to notice.
@@ -25,7 +24,7 @@ impl Shunned {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn add(&self, host: &str) {
+    pub(super) fn add(&self, host: &str) {
         if let Some(until) = Instant::now().checked_add(SHUN) {
             self.all().insert(host.to_owned(), until);
         }
@@ -43,12 +42,12 @@ impl Registry {
         Ok(Servers {
             at: self.routes().to_push(reference)?,
             further: Vec::new(),
-            answered_counts: true,
+            registry_error: None,
             shunned: Arc::clone(&self.inner.access.shunned),
         })
     }
 
-    fn routes(&self) -> Routes<'_> {
+    pub(super) fn routes(&self) -> Routes<'_> {
         Routes {
             mirror: self.inner.mirror.as_ref(),
             settings: &self.inner.settings,
@@ -63,7 +62,7 @@ impl Registry {
         purpose: Purpose,
     ) -> Result<Servers, RemoteError> {
         let mut all = self.routes().of(reference, purpose)?;
-        all.retain(|at| at.last || !self.inner.access.shunned.contains(&at.host));
+        all.retain(|at| at.primary || !self.inner.access.shunned.contains(&at.host));
         all.reverse();
         // never empty: the registry itself is always there
         let at = all.pop().ok_or_else(|| {
@@ -72,14 +71,13 @@ impl Registry {
         Ok(Servers {
             at,
             further: all,
-            answered_counts: false,
+            registry_error: None,
             shunned: Arc::clone(&self.inner.access.shunned),
         })
     }
 
-    /// Whether the registry itself answers, which matters where mirrors could be asked instead.
-    /// One request finds out for all that ask of one host: there are many look-ups, and each would
-    /// make its own tries and pauses.
+    /// Whether `at` can be reached. One request finds out for all look-ups at that host, which
+    /// would otherwise each make their own retries and pauses.
     pub(super) async fn reaches(&self, at: &Endpoint) -> bool {
         let access = &self.inner.access;
         let answered = access.reached(&at.host);
@@ -92,17 +90,13 @@ impl Registry {
     }
 
     async fn answers(&self, at: &Endpoint) -> Result<(), ()> {
-        let Ok(ask) = at.front().map(Ask::get) else {
+        let Ok(ask) = at.front().map(|url| at.ask(url)) else {
             return Ok(());
         };
-        let ask = Ask {
-            line: at.line.clone().map_or(Way::Own, Way::Host),
-            ..ask
-        };
-        let mut tries = self.inner.http.tries();
+        let mut tries = self.tries(at);
         match self.inner.http.send(&at.host, &ask, &mut tries).await {
             Err(error) if error.fault().is_passing() => {
-                tracing::info!(%error, "asking its mirrors instead");
+                tracing::info!(%error, "server is unreachable; asking the others");
                 self.inner.access.shunned.add(&at.host);
                 Err(())
             }
@@ -120,8 +114,9 @@ pub(super) struct Servers {
     at: Endpoint,
     /// The others, the next one last.
     further: Vec<Endpoint>,
-    /// What a server answers counts; the next one is asked only where it cannot be reached.
-    answered_counts: bool,
+    /// The first refusal of the registry itself. It explains more than the failure of a fallback
+    /// `server` that lacks the settings to reach it.
+    registry_error: Option<RemoteError>,
     shunned: Arc<Shunned>,
 }
 
@@ -131,39 +126,17 @@ impl Servers {
         &self.at
     }
 
-    /// The registry itself, where it is not the only one.
-    pub(super) fn registry_behind(&self) -> Option<&Endpoint> {
-        self.further.first()
-    }
-
-    /// The same with the registry itself first. Its mirrors are asked only where it cannot be
-    /// reached.
-    pub(super) fn registry_first(mut self) -> Servers {
-        if !self.further.is_empty() {
-            let registry = self.further.remove(0);
-            let first = std::mem::replace(&mut self.at, registry);
-            self.further.push(first);
-        }
-        self.answer_counts()
-    }
-
-    /// The same where the first answer is the one that counts.
-    pub(super) fn answer_counts(mut self) -> Servers {
-        self.answered_counts = true;
-        self
-    }
-
     /// Goes on to the next server after `error`; the error itself when this was the last one.
     pub(super) fn next(&mut self, error: RemoteError) -> Result<(), RemoteError> {
-        if self.answered_counts && !error.fault().is_passing() {
-            return Err(error);
-        }
         let Some(next) = self.further.pop() else {
-            return Err(error);
+            return Err(self.registry_error.take().unwrap_or(error));
         };
         tracing::info!(%error, next = next.host, "asking the next server");
         if error.fault().is_passing() {
             self.shunned.add(&self.at.host);
+        }
+        if self.at.primary && !matches!(error.fault(), Fault::Tls(_) | Fault::Network(_)) {
+            self.registry_error.get_or_insert(error);
         }
         self.at = next;
         Ok(())

@@ -129,10 +129,9 @@ fn scope(asked: Option<&str>, repository: &str, actions: &str) -> String {
 fn question(at: &Endpoint, realm: Url, challenge: &Challenge, known: &Known) -> Ask {
     let service = challenge.parameter("service");
     let scope = scope(challenge.parameter("scope"), &at.repository, at.actions());
-    let mut ask = Ask::get(realm);
-    // settings for the registry's host are for the registry's host
-    if at.is_at(&ask.url) {
-        ask.line = at.line.clone().map_or(Way::Own, Way::Host);
+    let mut ask = at.ask(realm);
+    if !at.is_at(&ask.url) {
+        ask.line = Way::NamedBy(at.line.clone());
     }
     if let Known::Identity(token) = known {
         let mut form = form_urlencoded::Serializer::new(String::new());
@@ -152,7 +151,8 @@ fn question(at: &Endpoint, realm: Url, challenge: &Challenge, known: &Known) -> 
         if let Some(service) = service {
             query.append_pair("service", service);
         }
-        query.append_pair("scope", &scope);
+        // A form joins scopes with spaces; a query repeats the parameter.
+        query.extend_pairs(scope.split(' ').map(|scope| ("scope", scope)));
         query.append_pair("client_id", CLIENT);
     }
     if let Known::Password { user, password } = known

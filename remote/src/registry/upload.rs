@@ -12,7 +12,7 @@ use super::push::{refused, stored};
 use super::{Registry, header_text};
 use crate::body::{Body, Content, Part};
 use crate::error::{Fault, RemoteError, shown_url};
-use crate::http::{Answer, Ask, Way};
+use crate::http::{Answer, Ask};
 use crate::options::Progress;
 use crate::redirect;
 use crate::retry::Tries;
@@ -190,13 +190,8 @@ impl Upload<'_> {
     }
 
     fn part(&self, method: Method, url: Url, from: u64, to: u64) -> Ask {
-        let mut ask = Ask::get(url);
+        let mut ask = self.at.ask(url);
         ask.method = method;
-        ask.line = match self.at.is_at(&ask.url) {
-            true => self.at.line.clone().map_or(Way::Own, Way::Host),
-            // another host, which has no claim on what is known of this one
-            false => Way::Foreign,
-        };
         let kind = HeaderValue::from_static("application/octet-stream");
         ask.headers.insert(header::CONTENT_TYPE, kind);
         ask.body = Some(Body::Part(Part {

@@ -226,3 +226,24 @@ async fn files_of_two_imports_are_not_taken_for_one_repository() {
     }
     assert_eq!(upstream.seen().len(), 0);
 }
+
+#[tokio::test]
+async fn neighbouring_repositories_are_read_independently() {
+    let upstream = Server::files(vec![("/index.yaml".to_owned(), b"direct".to_vec())]).await;
+    let mirror = Server::start(|seen| match seen.path.rsplit('/').next().unwrap() {
+        "healthz" => HEALTH.into_response(),
+        "stable.yaml" => ([("kubepkg-set", "1")], "stable").into_response(),
+        "root.yaml" => ([("kubepkg-set", "2")], "shared").into_response(),
+        _ => status(404),
+    })
+    .await;
+    let client = through(&mirror);
+    for (path, want) in [
+        ("/index.yaml", "direct"),
+        ("/a/stable.yaml", "stable"),
+        ("/a/root.yaml", "shared"),
+    ] {
+        let fetched = client.fetch(&url(&upstream.url(path)), 100).await;
+        assert_eq!(fetched.unwrap().bytes, want);
+    }
+}

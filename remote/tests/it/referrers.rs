@@ -69,7 +69,7 @@ async fn all_ways_are_looked_at() {
 #[tokio::test]
 async fn not_there_means_none() {
     let subject = Digest::sha256(b"subject");
-    for api in [404, 405, 501] {
+    for api in [400, 401, 404, 405, 406, 501] {
         let server = Server::start(move |seen| match seen.path.contains("/referrers/") {
             true => status(api),
             false => status(404),
@@ -91,7 +91,7 @@ async fn a_failed_look_up_is_no_answer() {
         for (code, kind) in [
             (429, Kind::Remote),
             (403, Kind::Remote),
-            (400, Kind::Remote),
+            (409, Kind::Remote),
         ] {
             let part = part.clone();
             let server = Server::start(move |seen| match seen.path.contains(&part) {
@@ -146,7 +146,6 @@ async fn lists_that_are_no_lists() {
     let many = vec![manifest("x").1; MAX_REFERRERS + 1];
     let foreign = "<http://127.0.0.2:9/next>; rel=\"next\"";
     for (body, link) in [
-        (b"<html></html>".to_vec(), ""),
         (
             br#"{"schemaVersion":2,"manifests":[{"digest":"md5:x"}]}"#.to_vec(),
             "",
@@ -174,4 +173,65 @@ async fn lists_that_are_no_lists() {
         assert_eq!(error.kind(), Kind::Refused, "{error}");
         assert!(server.seen().len() < 120);
     }
+}
+
+#[tokio::test]
+async fn the_tag_is_used_when_the_api_route_serves_something_else() {
+    let subject = Digest::sha256(b"subject");
+    for (kind, body, falls_back) in [
+        ("text/html", "<html>Log in</html>", true),
+        ("application/json", "{}", true),
+        (media_type::OCI_INDEX, r#"{"manifests":null}"#, true),
+        (media_type::OCI_INDEX, r#"{"manif"#, false),
+    ] {
+        let server = Server::start(move |seen| match &seen.path {
+            path if path.contains("/referrers/") => {
+                ([("content-type", kind)], body).into_response()
+            }
+            path if path.ends_with(&subject.hex()) => {
+                serve_manifest(&index(&[manifest("sbom").1]), media_type::OCI_INDEX)
+            }
+            _ => status(404),
+        })
+        .await;
+        let found = client()
+            .registry()
+            .referrers(&server.image("a:1"), &subject)
+            .await;
+        assert_eq!(
+            found.ok(),
+            falls_back.then(|| vec![untagged(manifest("sbom").1)]),
+            "{body}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn an_api_that_demands_a_login_is_not_skipped() {
+    let server = Server::start(|seen| match seen.path.contains("/referrers/") {
+        true => ([("www-authenticate", "Basic")], status(401)).into_response(),
+        false => status(404),
+    })
+    .await;
+    let found = client()
+        .registry()
+        .referrers(&server.image("a:1"), &Digest::sha256(b"x"))
+        .await;
+    assert!(found.unwrap_err().to_string().contains("401"));
+}
+
+#[tokio::test]
+async fn an_index_under_its_own_digest_tag_is_not_its_referrers_list() {
+    let image = index(&[manifest("amd64").1]);
+    let subject = Digest::sha256(&image);
+    let server = Server::start(move |seen| match seen.path.contains("/manifests/") {
+        true => serve_manifest(&image, media_type::OCI_INDEX),
+        false => status(404),
+    })
+    .await;
+    let found = client()
+        .registry()
+        .referrers(&server.image("a:1"), &subject)
+        .await;
+    assert_eq!(found.unwrap(), []);
 }

@@ -10,7 +10,7 @@ use crate::server::{Server, blob, manifest, noise, options, serve_blob, serve_ma
 const OCI: &str = kubepkg_core::descriptor::media_type::OCI_MANIFEST;
 
 /// Options with settings for `host`.
-fn with(host: &str, text: &str) -> (Options, tempfile::TempDir) {
+pub fn with(host: &str, text: &str) -> (Options, tempfile::TempDir) {
     let folder = tempfile::tempdir().unwrap();
     let of_host = folder.path().join(host);
     std::fs::create_dir(&of_host).unwrap();
@@ -207,7 +207,6 @@ async fn what_is_attached_is_asked_of_the_registry_itself() {
     let subject = kubepkg_core::Digest::sha256(b"x");
     let found = registry.referrers(&image, &subject).await.unwrap();
     assert!(found.is_empty());
-    assert!(mirror.seen().is_empty());
     // one request finds out that it answers, whatever hangs on how many manifests
     assert_eq!(origin.seen().len(), 1 + 5);
     let other = kubepkg_core::Digest::sha256(b"y");
@@ -234,4 +233,52 @@ async fn a_registry_that_is_away_is_noticed_once_and_its_mirror_tells_what_is_at
     }
     // the tries of one request
     assert_eq!(origin.seen().len(), 5);
+}
+
+/// A server with the image `manifest("image")`, whose signature tag gets the status `signature`.
+async fn with_image(signature: u16) -> Server {
+    let (bytes, image) = manifest("image");
+    let path = format!("/manifests/{}", image.digest);
+    Server::start(move |seen| match signature {
+        _ if seen.path.contains(&path) => serve_manifest(&bytes, OCI),
+        _ if !seen.path.contains(".sig") => status(404),
+        200 => serve_manifest(&manifest("signature").0, OCI),
+        code => status(code),
+    })
+    .await
+}
+
+/// How many referrers are found; `None` for an error.
+async fn count_referrers(mirror: &Server, origin: &Server) -> Option<usize> {
+    let (registry, _folder) = behind(mirror, origin);
+    let image = "registry.example.com/a:1".parse().unwrap();
+    let found = registry
+        .referrers(&image, &manifest("image").1.digest)
+        .await;
+    found.ok().map(|found| found.len())
+}
+
+#[tokio::test]
+async fn the_server_that_has_the_image_decides_about_signatures() {
+    for code in [401, 404, 502] {
+        let other = Server::start(move |_| status(code)).await;
+        for (signature, want) in [(200, Some(1)), (404, Some(0)), (403, None), (500, None)] {
+            let holder = with_image(signature).await;
+            for (mirror, origin) in [(&holder, &other), (&other, &holder)] {
+                assert_eq!(
+                    count_referrers(mirror, origin).await,
+                    want,
+                    "{code} {signature}"
+                );
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_mirror_without_the_signature_does_not_hide_it() {
+    for (mirror, origin, want) in [(404, 200, Some(1)), (200, 200, Some(1)), (404, 403, None)] {
+        let (mirror, origin) = (with_image(mirror).await, with_image(origin).await);
+        assert_eq!(count_referrers(&mirror, &origin).await, want);
+    }
 }
