@@ -4,22 +4,19 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-/// The files with credentials of registries, as the tools of containers and Docker look for
-/// them: `$REGISTRY_AUTH_FILE` alone where it is set, else
-/// `$XDG_RUNTIME_DIR/containers/auth.json`, `$XDG_CONFIG_HOME/containers/auth.json` and
-/// `$DOCKER_CONFIG/config.json` (`~/.docker/config.json`), those of them that there are.
+/// The files with registry credentials, in order of precedence: `$REGISTRY_AUTH_FILE` alone, or
+/// else those that Podman, skopeo, Docker and Helm have written.
 pub fn registry_configs() -> Vec<PathBuf> {
     if let Some(file) = folder_from("REGISTRY_AUTH_FILE") {
         return vec![file];
     }
-    let home = folder_from("HOME");
-    let below_home = |path: &str| home.as_ref().map(|home| home.join(path));
-    let containers = |folder: Option<PathBuf>| Some(folder?.join("containers/auth.json"));
-    let docker = folder_from("DOCKER_CONFIG").or_else(|| below_home(".docker"));
+    let uid = rustix::process::getuid().as_raw();
+    let docker = folder_from("DOCKER_CONFIG").or_else(|| in_home(".docker"));
     let all = [
-        containers(folder_from("XDG_RUNTIME_DIR")),
-        containers(folder_from("XDG_CONFIG_HOME").or_else(|| below_home(".config"))),
+        Some(runtime_auth_file(folder_from("XDG_RUNTIME_DIR"), uid)),
+        config_home().map(|folder| folder.join("containers/auth.json")),
         docker.map(|folder| folder.join("config.json")),
+        helm_file("HELM_REGISTRY_CONFIG", "registry/config.json"),
     ];
     all.into_iter()
         .flatten()
@@ -27,19 +24,37 @@ pub fn registry_configs() -> Vec<PathBuf> {
         .collect()
 }
 
-/// Helm's list of repositories, which holds the users of those with a password:
-/// `$HELM_REPOSITORY_CONFIG`, `$HELM_CONFIG_HOME/repositories.yaml`, or
-/// `$XDG_CONFIG_HOME/helm/repositories.yaml`, when there is one.
+/// Where `podman login` and `skopeo login` write. Cron, CI and sudo have no runtime folder.
+fn runtime_auth_file(runtime_folder: Option<PathBuf>, uid: u32) -> PathBuf {
+    match runtime_folder {
+        Some(folder) => folder.join("containers/auth.json"),
+        None => format!("/run/containers/{uid}/auth.json").into(),
+    }
+}
+
+/// The file that `helm repo add` writes, if it exists.
 pub fn helm_config() -> Option<PathBuf> {
-    let file = folder_from("HELM_REPOSITORY_CONFIG").or_else(|| {
-        let folder = folder_from("HELM_CONFIG_HOME").or_else(|| {
-            let base = folder_from("XDG_CONFIG_HOME")
-                .or_else(|| Some(folder_from("HOME")?.join(".config")))?;
-            Some(base.join("helm"))
-        })?;
-        Some(folder.join("repositories.yaml"))
-    })?;
-    Some(file).filter(|file| file.exists())
+    helm_file("HELM_REPOSITORY_CONFIG", "repositories.yaml").filter(|file| file.exists())
+}
+
+/// The file that `variable` names, or else `name` in Helm's configuration folder.
+fn helm_file(variable: &str, name: &str) -> Option<PathBuf> {
+    let folder = folder_from("HELM_CONFIG_HOME").or_else(|| Some(config_home()?.join("helm")));
+    folder_from(variable).or_else(|| Some(folder?.join(name)))
+}
+
+fn config_home() -> Option<PathBuf> {
+    folder_from("XDG_CONFIG_HOME").or_else(|| in_home(".config"))
+}
+
+fn in_home(path: &str) -> Option<PathBuf> {
+    Some(folder_from("HOME")?.join(path))
+}
+
+/// The hosts to reach without a proxy: `$NO_PROXY`, or `$no_proxy` if that is empty.
+pub fn no_proxy() -> String {
+    let list = variable("NO_PROXY").or_else(|| variable("no_proxy"));
+    list.unwrap_or_default().to_string_lossy().into_owned()
 }
 
 /// The folders that programs are looked for in.
@@ -71,7 +86,7 @@ pub fn cache_folder() -> Option<PathBuf> {
 fn xdg(variable: &str, below_home: &str) -> Option<PathBuf> {
     let base = folder_from(variable)
         .filter(|folder| folder.is_absolute())
-        .or_else(|| Some(folder_from("HOME")?.join(below_home)))?;
+        .or_else(|| in_home(below_home))?;
     Some(base.join("kubepkg"))
 }
 
@@ -95,4 +110,20 @@ pub fn variable(name: &str) -> Option<OsString> {
 
 fn folder_from(name: &str) -> Option<PathBuf> {
     variable(name).map(PathBuf::from)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn podman_logins_are_found_with_and_without_a_runtime_folder() {
+        for (folder, want) in [
+            (Some("/run/user/7"), "/run/user/7/containers/auth.json"),
+            (None, "/run/containers/7/auth.json"),
+        ] {
+            let file = runtime_auth_file(folder.map(PathBuf::from), 7);
+            assert_eq!(file.to_str(), Some(want));
+        }
+    }
 }

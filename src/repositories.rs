@@ -109,7 +109,7 @@ impl Repositories {
         sources: &Sources,
         printer: &Printer,
     ) -> anyhow::Result<Repositories> {
-        let state = State::of_user(printer);
+        let state = State::of_user(printer).or_read_only(printer);
         for _ in 0..MAX_CONFLICTS {
             let before = state.read()?;
             let chosen = sources.chosen(&before, printer)?;

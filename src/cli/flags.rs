@@ -16,10 +16,10 @@ const REACH: &str = "Reaching other machines";
 /// How much is said, and how.
 #[derive(Clone, Debug, Default, Args)]
 pub struct Talk {
-    /// Say only what must be known: warnings and errors
+    /// Print only warnings and errors
     #[arg(help_heading = TALK, short, long, global = true)]
     pub quiet: bool,
-    /// Say more; repeat for more still
+    /// Print more details (repeatable)
     #[arg(help_heading = TALK, short, long, global = true, action = clap::ArgAction::Count)]
     pub verbose: u8,
     /// Form of log lines on stderr
@@ -76,23 +76,23 @@ pub enum Format {
 /// How registries and servers are reached.
 #[derive(Clone, Debug, Args)]
 pub struct Reach {
-    /// Speak HTTP without TLS to this host[:port]; loopback addresses need no flag (repeatable)
+    /// Use plain HTTP for this host[:port]; loopback addresses need no flag (repeatable)
     #[arg(help_heading = REACH, long, value_name = "HOST")]
     pub plain_http: Vec<String>,
-    /// Also trust the certificates in this PEM file
+    /// Also trust the authorities or self-signed certificates in this PEM file
     #[arg(help_heading = REACH, long, value_name = "FILE")]
     pub ca_file: Option<PathBuf>,
-    /// Show this certificate (PEM) to servers that ask for one
+    /// Send this client certificate (PEM) to servers that ask for one
     #[arg(help_heading = REACH, long, value_name = "FILE")]
     pub cert: Option<PathBuf>,
-    /// The key of --cert, where it is not in the same file
+    /// Read the key of --cert from this file [default: the file of --cert]
     #[arg(help_heading = REACH, long, value_name = "FILE", requires = "cert")]
     pub cert_key: Option<PathBuf>,
-    /// Credentials of registries, in the form of Docker's config.json or containers' auth.json
-    /// [default: $REGISTRY_AUTH_FILE, else what the tools of both have written]
+    /// Read credentials from this config.json (Docker) or auth.json (Podman, skopeo)
+    /// [default: $REGISTRY_AUTH_FILE, else the logins of Podman, skopeo, Docker and Helm]
     #[arg(help_heading = REACH, long, value_name = "FILE")]
     pub registry_config: Option<PathBuf>,
-    /// Settings for each host in containerd's form: DIR/HOST/hosts.toml, as in
+    /// Read containerd's settings for each host: DIR/HOST/hosts.toml, as in
     /// /etc/containerd/certs.d (mirrors, certificates, headers)
     #[arg(help_heading = REACH, long, value_name = "DIR")]
     pub hosts_dir: Option<PathBuf>,
@@ -127,18 +127,18 @@ impl Reach {
             },
             ..Options::default()
         };
-        Ok(Client::new(options)?)
+        Ok(Client::with_no_proxy(options, &crate::places::no_proxy())?)
     }
 }
 
 /// How hard to work.
 #[derive(Clone, Copy, Debug, Args)]
 pub struct Jobs {
-    /// How many transfers run at the same time
+    /// Run this many transfers at the same time
     #[arg(help_heading = REACH, long, value_name = "N", default_value_t = JOBS, value_parser = clap::value_parser!(u16).range(1..=256))]
     pub jobs: u16,
-    /// How many requests to one host at the same time; when not given 6, and up to 48 while it
-    /// keeps up
+    /// Send this many requests to one host at the same time; by default 6, rising to 48 while
+    /// the host keeps up
     #[arg(help_heading = REACH, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
     pub per_host: Option<u16>,
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
-use kubepkg_core::location::{CanonicalUrl, redacted};
+use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::trust::{Given, Remembered};
 
 use super::trust::{TRUST, Trust};
@@ -21,7 +21,7 @@ pub struct Sources {
     /// Whom to trust.
     #[command(flatten)]
     pub trust: Trust,
-    /// Let these flags take the place of who was trusted for the repository before
+    /// Replace the keys trusted for the repository so far with those given now
     #[arg(help_heading = TRUST, long)]
     pub change_trust: bool,
 }
@@ -50,11 +50,14 @@ impl Sources {
     ) -> Result<Chosen, CommandError> {
         let config = Config::of_user_if_any()?;
         let configured = config.as_ref().map_or(&[][..], Config::repositories);
-        for repo in self.repo.iter().filter(|repo| has_unused_parts(repo)) {
-            printer.warn(&format!(
-                "user, password, query and fragment of --repo {} are not used",
-                redacted(repo)
-            ));
+        if self
+            .repo
+            .iter()
+            .any(|repo| has_unused_parts(repo) && repo.contains('#'))
+        {
+            printer.warn(
+                "the part of a --repo URL after '#' is ignored; in a password or query, write %23",
+            );
         }
         let repositories: Vec<CanonicalUrl> = if self.repo.is_empty() {
             configured.iter().map(|known| known.url.clone()).collect()
@@ -102,7 +105,7 @@ impl Sources {
     }
 }
 
-/// Whether a URL carries a user, a password, a query or a fragment, none of which is used.
+/// Whether a URL carries a user, a password, a query or a fragment, which its canonical form lacks.
 pub fn has_unused_parts(text: &str) -> bool {
     let Some((scheme, rest)) = text.split_once("://") else {
         return false;

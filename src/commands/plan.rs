@@ -1,7 +1,7 @@
 //! `plan`: what installing packages would change, from files alone.
 
 use std::collections::BTreeMap;
-use std::io::Read as _;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use kubepkg_core::error::Classify as _;
@@ -11,6 +11,7 @@ use kubepkg_core::plan::installed::{self, InstalledFile};
 use kubepkg_core::plan::{Action, At, Change, Plan, PlanDocument};
 use kubepkg_core::resolve::{Install, Pack, Request, install, pack};
 use kubepkg_core::select::Catalog;
+use kubepkg_core::text::{one_line, read_file};
 
 use crate::cli::{Force, Format, Jobs, Reach, Reporting, Sources, package_request};
 use crate::config::Config;
@@ -23,22 +24,28 @@ use crate::units::count;
 /// Larger than any list of installed packages, in bytes.
 const MAX_INSTALLED: u64 = 16 * 1024 * 1024;
 
+const LONG: &str = "\
+Show which packages would be installed, upgraded, downgraded, kept and removed, with reasons and \
+warnings. No cluster is changed.
+
+--installed names a file of kind Installed. PackageSource documents in that file override the \
+repositories. Without it, the cluster counts as empty. --lock writes the exact versions and \
+digests for `bundle create --lock`.
+
+An index must be signed by the given keys, or by those stored with `repo add`. The accepted \
+index is recorded in ~/.local/state/kubepkg, so that an older one is refused later.
+
+Example:
+  kubepkg plan web --repo https://packages.example.com/index.yaml --public-key release.pub
+  kubepkg plan web --installed installed.yaml --lock web.lock
+  kubepkg plan web --mirror https://mirror.example.com";
+
 /// Flags of `plan`.
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg plan web --repo https://packages.example.com/index.yaml \
                   --public-key release.pub --installed installed.yaml",
-    after_long_help = "Shows what would be installed, upgraded, downgraded, kept and removed, \
-                       why, and what a person should know before agreeing. Nothing is changed \
-                       anywhere. What is installed is read from a file (kind: Installed; \
-                       PackageSource documents may stand beside it and win over repositories); \
-                       without one the cluster is taken to be empty. What is trusted: indexes \
-                       signed by the given keys, or of repositories made known with `repo add`. \
-                       What is written: with --lock a file with the exact versions and digests, \
-                       for `bundle create --lock`; and the memory of what was accepted \
-                       (~/.local/state/kubepkg).\n\nExample:\n  kubepkg plan web --repo \
-                       https://packages.example.com/index.yaml --public-key release.pub \
-                       --installed installed.yaml --lock web.lock"
+    after_long_help = LONG
 )]
 pub struct Arguments {
     /// Packages, each with an optional variant and constraint: web, kubevirt:small@~1.21
@@ -47,21 +54,25 @@ pub struct Arguments {
         required_unless_present = "remove"
     )]
     pub packages: Vec<String>,
-    /// Package to take away (repeatable)
+    /// Remove this package (repeatable)
     #[arg(long, value_name = "PACKAGE")]
     pub remove: Vec<PackageName>,
-    /// What is installed; an empty cluster when not given
+    /// Read the installed packages from this file [default: an empty cluster]
     #[arg(long, value_name = "FILE")]
     pub installed: Option<PathBuf>,
     /// Write the exact versions and digests here
     #[arg(long, value_name = "FILE")]
     pub lock: Option<PathBuf>,
-    /// Go on where requirements of installed packages would not hold any more
+    /// Allow a plan that breaks requirements of installed packages
     #[arg(long)]
     pub allow_breaking: bool,
     /// Where packages come from.
     #[command(flatten)]
     pub sources: Sources,
+    /// Read indexes from this kubepkg mirror, where `bundle import` published them; name each
+    /// repository by its upstream URL
+    #[arg(long, value_name = "URL")]
+    pub mirror: Option<String>,
     /// How to reach others.
     #[command(flatten)]
     pub reach: Reach,
@@ -102,7 +113,8 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     for unmet in &resolution.missing_optional {
         printer.warn(&format!(
             "{} ({}) is optional, and no repository has it",
-            unmet.what, unmet.by
+            one_line(&unmet.what.to_string()),
+            one_line(&unmet.by.to_string())
         ));
     }
     if let Some(file) = &arguments.lock {
@@ -128,7 +140,9 @@ fn open(arguments: &Arguments, printer: &Printer) -> anyhow::Result<Option<Repos
             return Ok(None);
         }
     }
-    let client = arguments.reach.client(None, &arguments.jobs)?;
+    let client = arguments
+        .reach
+        .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     Ok(Some(Repositories::open(
         &client,
         &arguments.sources,
@@ -167,17 +181,16 @@ fn check_lock(lock: &Lock, published: &Catalog, printer: &Printer) -> anyhow::Re
 }
 
 fn read_installed(file: &Path) -> Result<InstalledFile, CommandError> {
-    let failed = |error| {
-        CommandError::io("cannot read the list of installed packages", error).at(file.display())
-    };
-    let mut text = String::new();
-    std::fs::File::open(file)
-        .and_then(|open| open.take(MAX_INSTALLED + 1).read_to_string(&mut text))
-        .map_err(failed)?;
-    if text.len() as u64 > MAX_INSTALLED {
-        let message = "this file is too large to be a list of installed packages";
-        return Err(CommandError::usage(message).at(file.display()));
-    }
+    let text = read_file(file, MAX_INSTALLED).map_err(|error| {
+        let message = "cannot read the list of installed packages";
+        match error.kind() {
+            ErrorKind::FileTooLarge | ErrorKind::InvalidData => {
+                CommandError::usage(message).because(error)
+            }
+            _ => CommandError::io(message, error),
+        }
+        .at(file.display())
+    })?;
     installed::read(&text).map_err(|error| {
         let told = CommandError::usage(error.to_string()).at(file.display());
         match error.hint() {
@@ -236,9 +249,9 @@ fn text(plan: &Plan, repositories: Option<&Repositories>) -> String {
             let lines: Vec<String> = change
                 .notes
                 .iter()
-                .map(|note| format!("  {note}"))
+                .map(|note| one_line(&format!("  {note}")))
                 .collect();
-            format!("{}:\n{}", change.package, lines.join("\n"))
+            format!("{}:\n{}", one_line(&change.package), lines.join("\n"))
         })
         .collect();
     if !notes.is_empty() {
@@ -250,7 +263,10 @@ fn text(plan: &Plan, repositories: Option<&Repositories>) -> String {
             .iter()
             .map(|broken| {
                 let needs = &broken.requires;
-                format!("  {} {} requires {needs}", broken.package, broken.version)
+                one_line(&format!(
+                    "  {} {} requires {needs}",
+                    broken.package, broken.version
+                ))
             })
             .collect();
         parts.push(format!(

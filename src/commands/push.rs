@@ -32,10 +32,10 @@ pub struct Arguments {
     /// Where it goes: registry, path and tag
     #[arg(value_name = "REF")]
     pub reference: String,
-    /// Write into the artifact where its files come from, e.g. the URL of a git repository
+    /// Record where the files come from, e.g. the URL of a git repository
     #[arg(long, value_name = "URL", value_parser = annotation)]
     pub source: Option<String>,
-    /// Write into the artifact which state of the source that is, e.g. main@sha1:1f2e3d
+    /// Record the revision of the source, e.g. main@sha1:1f2e3d
     #[arg(long, value_name = "TEXT", value_parser = annotation)]
     pub revision: Option<String>,
     /// Form of the answer.
@@ -49,20 +49,20 @@ pub struct Arguments {
 const EXAMPLE: &str = "Example:\n  kubepkg push web registry.example.com/packages/web:1.0.0-1";
 
 const LONG: &str = "\
-Packs the files of DIR into one artifact and pushes it. The answer on stdout is the reference with the \
-digest, to be written into a package as sourceRef.url with oci:// before it. The same files give the \
-same artifact on every machine: files in the order of their paths, no times and no owners, mode 0755 \
-for what its owner may run and 0644 for the rest. Folders without files are left out. Links, devices, \
-names that are not UTF-8, and more than 512 MiB are refused. Flux reads the artifact too.
+Pack the files of DIR into one artifact, push it, and print its reference with the digest. With \
+oci:// in front, that is the sourceRef.url of a package. Flux reads the artifact too.
 
-What is published does not change: where the tag is there already, its content is compared. The same \
-files: nothing is sent, and the answer is the digest that is there. That holds too, and is said, where \
-they were published without the modes of executables. Other files: refused. So a second \
-run is safe, and one that was interrupted is simply run again.
+The same files give the same artifact on every machine: sorted paths, no times or owners, mode \
+0755 for executables and 0644 for the rest. Empty folders are left out. Links, devices, names \
+that are not UTF-8, and more than 512 MiB are refused.
 
-Pushing goes to the registry itself, never to mirrors. Credentials are those that docker login and the \
-like have kept, or --registry-config. Nothing is written on this machine but an archive without a name \
-in the folder for temporary files, gone when the command ends.
+An existing tag is never changed. If it has the same files, even without executable modes, \
+nothing is sent and its digest is printed. If it has other files, the push fails. It is safe to \
+run the command again.
+
+The push goes to the registry itself, never to a mirror of it. Credentials come from docker \
+login and similar tools, or from --registry-config. Only a temporary file is written on this \
+machine.
 
 Example:
   kubepkg push web registry.example.com/packages/web:1.0.0-1 --source https://git.example.com/web \\

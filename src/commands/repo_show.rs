@@ -4,6 +4,7 @@ use kubepkg_bundler::repositories::places;
 use kubepkg_core::index::signature::{MAX_SIGNATURE_FILE, Signatures};
 use kubepkg_core::index::{Index, LeftOut, MAX_INDEX, Withdrawn};
 use kubepkg_core::location::CanonicalUrl;
+use kubepkg_core::text::one_line;
 use kubepkg_core::time::Time;
 use kubepkg_remote::Client;
 use serde_json::{Value, json};
@@ -18,18 +19,32 @@ use crate::repositories::{Opened, Repositories, why};
 use crate::state::State;
 use crate::units::{count, local_time};
 
+const SHOW_HELP: &str = "\
+Show the packages of an index, its signers and expiry, and the versions that are withdrawn or \
+cannot be chosen.
+
+With a key, a trust file or a repository of `repo add`, the index is verified first and recorded \
+in ~/.local/state/kubepkg. Otherwise it is shown unverified, with a warning.
+
+Example:
+  kubepkg repo show index.yaml
+  kubepkg repo show https://packages.example.com/index.yaml --root-key root.pub -o json
+  kubepkg repo show https://packages.example.com/index.yaml --mirror https://mirror.example.com";
+
+const VERIFY_HELP: &str = "\
+Check that an index is acceptable now: its root of trust, signatures, expiry and digests, and \
+that it is not older than the last accepted one. The exit code is 0 if it is, and 3 if not. The \
+accepted index is recorded in ~/.local/state/kubepkg.
+
+Example:
+  kubepkg repo verify index.yaml --public-key release.pub";
+
 /// Flags of `repo show`.
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg repo show https://packages.example.com/index.yaml \
                   --public-key release.pub",
-    after_long_help = "Shows the packages of an index, who signed it and until when it can be \
-                       accepted, which versions are withdrawn, which are left out and why. With \
-                       a key, a trust file, or for a repository of `repo add`, it is judged \
-                       first, and what was accepted is remembered (~/.local/state/kubepkg); \
-                       else what it says is shown as it is, vouched for by nobody.\n\nExample:\n  \
-                       kubepkg repo show index.yaml\n  kubepkg repo show \
-                       https://packages.example.com/index.yaml --root-key root.pub -o json"
+    after_long_help = SHOW_HELP
 )]
 pub struct Show {
     #[command(flatten)]
@@ -43,12 +58,7 @@ pub struct Show {
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg repo verify index.yaml --public-key release.pub",
-    after_long_help = "Checks that an index would be accepted now: its root of trust where there \
-                       is one, signatures, expiry, every digest, and that it is not older than \
-                       what was accepted before. Exit code 0 when it would, 3 when it would not. \
-                       What is written: the memory of what was accepted \
-                       (~/.local/state/kubepkg).\n\nExample:\n  kubepkg repo verify index.yaml \
-                       --public-key release.pub"
+    after_long_help = VERIFY_HELP
 )]
 pub struct Verify {
     #[command(flatten)]
@@ -67,9 +77,13 @@ struct Of {
     /// Whom to trust.
     #[command(flatten)]
     trust: Trust,
-    /// Let these flags take the place of who was trusted for the repository before
+    /// Replace the keys trusted for the repository so far with those given now
     #[arg(help_heading = "Trust", long)]
     change_trust: bool,
+    /// Read indexes from this kubepkg mirror, where `bundle import` published them; name each
+    /// repository by its upstream URL
+    #[arg(long, value_name = "URL")]
+    mirror: Option<String>,
     /// How to reach others.
     #[command(flatten)]
     reach: Reach,
@@ -135,7 +149,7 @@ struct Shown {
 /// Shows an index.
 pub fn run_show(arguments: Show, printer: &Printer) -> anyhow::Result<()> {
     let of = &arguments.of;
-    let client = of.reach.client(None, &of.jobs)?;
+    let client = of.reach.client(of.mirror.as_deref(), &of.jobs)?;
     let shown = if of.can_be_judged(&client, printer)? {
         let opened = of.open(&client, printer)?;
         Shown {
@@ -160,7 +174,7 @@ pub fn run_show(arguments: Show, printer: &Printer) -> anyhow::Result<()> {
 /// Verifies an index.
 pub fn run_verify(arguments: Verify, printer: &Printer) -> anyhow::Result<()> {
     let of = &arguments.of;
-    let client = of.reach.client(None, &of.jobs)?;
+    let client = of.reach.client(of.mirror.as_deref(), &of.jobs)?;
     let opened = of.open(&client, printer)?;
     match arguments.reporting.output {
         Format::Json => {
@@ -201,8 +215,7 @@ fn until(time: Option<Time>) -> String {
 async fn read(client: &Client, url: &CanonicalUrl) -> anyhow::Result<Shown> {
     let bytes = client.fetch(url, MAX_INDEX).await?.bytes;
     let index = Index::read(&bytes).map_err(|error| CommandError::of(&error).under(url))?;
-    let signature: Result<CanonicalUrl, _> =
-        url.sibling(&format!("{}.sig", url.file_name())).parse();
+    let signature = url.sibling_url(&format!("{}.sig", url.file_name()));
     let fetched = match signature {
         Ok(signature) => client.fetch(&signature, MAX_SIGNATURE_FILE).await.ok(),
         Err(_) => None,
@@ -262,7 +275,7 @@ impl Shown {
     fn claimed_ids(&self) -> String {
         let told = self.claimed.iter().map(Option::as_deref);
         let told: Vec<&str> = told.map(|id| id.unwrap_or("(no key id)")).collect();
-        told.join(", ")
+        one_line(&told.join(", "))
     }
 
     fn head(&self) -> String {

@@ -10,19 +10,24 @@ use crate::cli::{Format, Jobs, Reach, Reporting, Sources};
 use crate::printer::{Printer, table};
 use crate::repositories::{Opened, Repositories};
 
+const LONG: &str = "\
+List the packages whose name or description contains TERM, or all packages, each in the version \
+that would be chosen. If several repositories have a package, the one with the highest priority \
+counts.
+
+An index must be signed by the given keys, or by those stored with `repo add`. The accepted \
+index is recorded in ~/.local/state/kubepkg, so that an older one is refused later.
+
+Example:
+  kubepkg search cert --repo https://packages.example.com/index.yaml --public-key release.pub
+  kubepkg search cert --mirror https://mirror.example.com";
+
 /// Flags of `search`.
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg search cert --repo https://packages.example.com/index.yaml \
                   --public-key release.pub",
-    after_long_help = "Shows packages whose name or description holds TERM, each in the version \
-                       that would be taken; all packages without a TERM. Of several repositories \
-                       the one with the highest priority that carries a package counts. What is \
-                       trusted: indexes signed by the given keys, or of repositories made known \
-                       with `repo add`. What is written: the memory of what was accepted \
-                       (~/.local/state/kubepkg), so that an older index is refused next \
-                       time.\n\nExample:\n  kubepkg search cert --repo \
-                       https://packages.example.com/index.yaml --public-key release.pub"
+    after_long_help = LONG
 )]
 pub struct Arguments {
     /// Part of a name or description, in any case
@@ -31,6 +36,10 @@ pub struct Arguments {
     /// Where packages come from.
     #[command(flatten)]
     pub sources: Sources,
+    /// Read indexes from this kubepkg mirror, where `bundle import` published them; name each
+    /// repository by its upstream URL
+    #[arg(long, value_name = "URL")]
+    pub mirror: Option<String>,
     /// How to reach others.
     #[command(flatten)]
     pub reach: Reach,
@@ -55,7 +64,9 @@ struct Found<'a> {
 
 /// Searches.
 pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
-    let client = arguments.reach.client(None, &arguments.jobs)?;
+    let client = arguments
+        .reach
+        .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     let repositories = Repositories::open(&client, &arguments.sources, printer)?;
     let catalog = repositories.catalog();
     let term = arguments.term.unwrap_or_default().to_lowercase();

@@ -1,7 +1,7 @@
 //! What recipes and packages are made of, fetched.
 
 use kubepkg_core::Digest;
-use kubepkg_core::location::CanonicalUrl;
+use kubepkg_core::location::{CanonicalUrl, redacted};
 use kubepkg_images::inputs::{MAX_MANIFESTS, Wanted, read_text};
 use kubepkg_images::{Chart, Inputs};
 use kubepkg_remote::Client;
@@ -33,7 +33,7 @@ pub fn wanted(arguments: &Arguments, inputs: &mut Inputs, printer: &Printer) -> 
                 Wanted::File { url, .. } if is_archive(url) => inputs.outside.push(one.outside()),
                 Wanted::File { url, .. } => {
                     let text = file(&client, one).await?;
-                    inputs.add_text(url, text);
+                    inputs.add_text(&redacted(url), text);
                 }
             }
         }
@@ -106,5 +106,5 @@ async fn file(client: &Client, wanted: &Wanted) -> anyhow::Result<String> {
     };
     let fetched = client.fetch(&url(text, source)?, MAX_MANIFESTS).await?;
     compare(wanted, sha256, Digest::sha256(&fetched.bytes))?;
-    Ok(read_text(text, fetched.bytes.as_ref())?)
+    Ok(read_text(&redacted(text), fetched.bytes.as_ref())?)
 }
