@@ -4,6 +4,7 @@ use kubepkg_core::bundle::Head;
 use kubepkg_core::bundle::head::{HeadImage, HeadPackage};
 use kubepkg_core::digest::Digest;
 use kubepkg_core::name::PackageName;
+use kubepkg_core::text::one_line;
 
 use crate::printer::table;
 use crate::units::{count, size};
@@ -29,11 +30,12 @@ pub fn whole(head: &Head, id: &Digest, bytes: u64) -> String {
     parts.push(counts(head));
     parts.extend(platforms(head));
     parts.extend(without_images(head));
-    parts.extend(
-        head.holes
-            .iter()
-            .map(|hole| format!("missing: {} of {}: {}", hole.kind, hole.of, hole.why)),
-    );
+    parts.extend(head.holes.iter().map(|hole| {
+        one_line(&format!(
+            "missing: {} of {}: {}",
+            hole.kind, hole.of, hole.why
+        ))
+    }));
     parts.retain(|part| !part.is_empty());
     parts.join("\n\n")
 }

@@ -4,10 +4,13 @@
 //! would choose versions that are not here. It is the mirror's own word and never trusted for
 //! more than that. Source: design page "mirror", "Locations".
 
+mod withdrawn;
+
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::withdrawn::WithdrawnVersion;
 use crate::digest::Digest;
 use crate::location::CanonicalUrl;
 use crate::name::PackageName;

@@ -4,23 +4,34 @@ use std::path::Path;
 
 use kubepkg_core::bundle::head::Head;
 use kubepkg_core::carried::{self, Carried, CarriedVersion};
-use kubepkg_core::index::Index;
+use kubepkg_core::index::{Index, MAX_INDEX};
 use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::name::PackageName;
-use kubepkg_core::store::StoreError;
+use kubepkg_core::store::{SiteEntry, Store, StoreError};
 
-/// The list of `url` after the bundle is in. `old` is the file as it stands. Versions that
-/// `index`, the accepted one, does not list any more are left out: nobody may choose them.
-///
-/// # Errors
-/// `old` cannot be read. It is not begun anew: everything carried in before would seem gone.
-pub fn updated(
-    url: &CanonicalUrl,
-    old: Option<&[u8]>,
-    head: &Head,
-    index: &Index,
-) -> Result<Vec<u8>, StoreError> {
-    let mut carried = match old {
+use crate::Judged;
+use crate::import::collect;
+
+/// Largest `carried.json` that is read. It holds less of each version than the index does.
+const MAX_CARRIED: u64 = MAX_INDEX;
+
+/// Reads the `carried.json` of `site`; `None` if the site has none.
+pub async fn read<S: Store>(store: &S, site: &SiteEntry) -> Result<Option<Vec<u8>>, StoreError> {
+    let Some(file) = site.files.get(carried::FILE) else {
+        return Ok(None);
+    };
+    if file.size <= MAX_CARRIED
+        && let Some(body) = store.read(&file.digest).await?
+    {
+        return collect(body, &file.digest).await.map(Some);
+    }
+    Err(damaged(&site.url.folder(), "it is missing or too large"))
+}
+
+/// Parses the list of `url`. A damaged list is an error: starting a new one would make all
+/// earlier imports seem gone.
+pub fn parse(url: &CanonicalUrl, bytes: Option<&[u8]>) -> Result<Carried, StoreError> {
+    let carried = match bytes {
         Some(bytes) => Carried::read(bytes)
             .map_err(|error| damaged(&url.folder(), &format!("it cannot be read: {error}")))?,
         None => Carried::new(url.clone()),
@@ -29,6 +40,16 @@ pub fn updated(
         let why = format!("it is the list of {}", carried.repository);
         return Err(damaged(&url.folder(), &why));
     }
+    Ok(carried)
+}
+
+/// Returns the list after the import, given the `old` one.
+///
+/// Versions that the accepted index no longer lists are dropped, because nobody can choose them.
+/// Withdrawn versions stay until they are pruned, so that the site is still warned about them.
+pub fn updated(old: Option<&[u8]>, head: &Head, judged: &Judged) -> Result<Vec<u8>, StoreError> {
+    let url = &judged.entry.url;
+    let mut carried = parse(url, old)?;
     for package in head
         .packages
         .iter()
@@ -42,10 +63,23 @@ pub fn updated(
         carried.add(&package.name, version);
     }
     carried.packages.retain(|name, versions| {
-        versions.retain(|version| lists(index, name, version));
+        versions.retain(|version| {
+            lists(judged.index(), name, version) || is_withdrawn(judged, name, version)
+        });
         !versions.is_empty()
     });
     Ok(carried.to_bytes())
+}
+
+fn is_withdrawn(judged: &Judged, name: &PackageName, carried: &CarriedVersion) -> bool {
+    let accepted = judged.judged_by().memory.accepted.as_ref();
+    accepted
+        .and_then(|record| {
+            record
+                .withdrawn
+                .get(name.as_str(), &carried.version, carried.build)
+        })
+        .is_some()
 }
 
 /// Whether `index` lists the version, or has it for a newer kubepkg than this.
@@ -68,7 +102,7 @@ fn lists(index: &Index, name: &PackageName, carried: &CarriedVersion) -> bool {
 }
 
 /// The list in this folder of the store is not as it was written.
-pub fn damaged(folder: &str, why: &str) -> StoreError {
+fn damaged(folder: &str, why: &str) -> StoreError {
     StoreError::Damaged {
         path: Path::new("sites").join(folder).join(carried::FILE),
         why: why.to_owned(),

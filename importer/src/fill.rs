@@ -11,9 +11,9 @@ use kubepkg_core::bundle::{Bundle, Damage, FormatError, Member, MemberKind};
 use kubepkg_core::digest::Digest;
 use kubepkg_core::progress::Progress;
 use kubepkg_core::reader::Reader;
-use kubepkg_core::store::{Body, FileRange, Store, StoreError};
+use kubepkg_core::store::{Body, FileRange, Names, Store, StoreError};
 
-use crate::judge::is_root;
+use crate::plan::site_files;
 use crate::{ImportError, Judged};
 
 /// Staged content is published in groups of this many: one sync each, and a bounded number of
@@ -74,12 +74,12 @@ impl Need {
 }
 
 /// Looks up which payload of the bundle the store lacks. Some does not enter the store and is
-/// only hashed: files of features unknown here, and those of a repository whose index is older
-/// than the one the store has accepted.
+/// only hashed: files of features unknown here, and repository files that are not published.
 pub async fn need<S: Store>(
     bundle: &Bundle,
     store: &S,
     judged: &[Judged],
+    names: &Names,
 ) -> Result<Need, ImportError> {
     let mut need = Need::default();
     let layers: HashSet<Digest> = bundle
@@ -89,7 +89,7 @@ pub async fn need<S: Store>(
         .filter(|blob| blob.class == Class::Layer)
         .map(|blob| blob.digest)
         .collect();
-    let published = published(bundle, judged);
+    let published = published(bundle, judged, names);
     let mut works = Vec::new();
     for member in bundle.layout().payload() {
         let Some(digest) = member.digest else {
@@ -108,7 +108,7 @@ pub async fn need<S: Store>(
         let member = &work.member;
         let enters = match member.kind {
             MemberKind::Blob => true,
-            MemberKind::Repository => published.contains(member.path.as_str()),
+            MemberKind::Repository => published.contains(&work.digest),
             _ => false,
         };
         let list = if enters && there != Some(member.size) {
@@ -131,20 +131,14 @@ async fn looked_up<S: Store>(store: &S, work: Work) -> Result<(Work, Option<u64>
     Ok((work, there))
 }
 
-/// Paths of the repository files that enter the store: all beside an index that is accepted, and
-/// newer roots beside an older one.
-fn published<'b>(bundle: &'b Bundle, judged: &[Judged]) -> HashSet<&'b str> {
+/// Digests of the repository files that the store publishes after the import. Any other file
+/// would be garbage at once, and count as lost content at the next import.
+fn published(bundle: &Bundle, judged: &[Judged], names: &Names) -> HashSet<Digest> {
     let mut published = HashSet::new();
     for judged in judged.iter().filter(|judged| judged.memory().is_some()) {
-        let url = &judged.entry.url;
-        let repositories = bundle.head().repositories.iter();
-        let files = repositories
-            .filter(|repository| repository.url == *url)
-            .flat_map(|repository| &repository.files);
-        let enters =
-            files.filter(|file| judged.replaces() || judged.newer_root() && is_root(&file.path));
-        let members = enters.filter_map(|file| bundle.layout().repository_member(url, &file.path));
-        published.extend(members.map(|member| member.path.as_str()));
+        let old = names.sites.get(&judged.entry.url.folder());
+        let files = site_files(bundle.head(), judged, old);
+        published.extend(files.values().map(|file| file.digest));
     }
     published
 }

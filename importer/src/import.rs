@@ -6,7 +6,6 @@ use std::thread::available_parallelism;
 
 use bytes::Bytes;
 use kubepkg_core::bundle::Bundle;
-use kubepkg_core::carried;
 use kubepkg_core::digest::Digest;
 use kubepkg_core::index::MAX_INDEX;
 use kubepkg_core::index::signature::MAX_SIGNATURE_FILE;
@@ -14,14 +13,16 @@ use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::manifest::{MAX_MANIFEST, Manifest};
 use kubepkg_core::name::RepositoryName;
 use kubepkg_core::progress::Progress;
-use kubepkg_core::store::{Batch, Body, Cause, Committed, Names, Receipt, SiteEntry, Store, Unit};
+use kubepkg_core::store::{
+    Batch, Body, Cause, Committed, Names, Receipt, SiteEntry, Store, StoreError, Unit,
+};
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{
     CURRENT, Entry, KNOWN_ID, Known, MAX_ROOT, Memory, MemoryError, Remembered, Roots, TrustError,
     entry_id,
 };
 
-use crate::carried::damaged as damaged_list;
+use crate::carried;
 use crate::check::{check, judged};
 use crate::fill::{fill, need, put};
 use crate::judge::{AcceptedIndex, root_number};
@@ -31,10 +32,6 @@ use crate::{Checked, ImportError, Trusted};
 
 /// How often an import that is ready starts over because others changed the store.
 pub(crate) const MAX_CONFLICTS: u32 = 16;
-
-/// Largest `carried.json` that is read. It holds less of each version than the index does,
-/// and no version the index does not list.
-const MAX_CARRIED: u64 = MAX_INDEX;
 
 /// How an import is done.
 #[derive(Clone, Copy, Debug)]
@@ -62,7 +59,7 @@ pub struct Imported {
 ///
 /// # Errors
 /// See [`ImportError`]. Whatever the error, no name, tag, file or memory has changed, but for
-/// [`StoreError::Unsettled`](kubepkg_core::store::StoreError::Unsettled): after that only
+/// [`StoreError::Unsettled`]: after that only
 /// another import tells.
 pub async fn import<S: Store>(
     bundle: &Bundle,
@@ -81,7 +78,7 @@ pub async fn import<S: Store>(
     // refused before anything is stored; judged again by what stands when it is committed
     let early = now(bundle, store, &checked).await?;
     upstreams(bundle, &checked, &early.names)?;
-    let need = need(bundle, store, &checked.judged).await?;
+    let need = need(bundle, store, &checked.judged, &early.names).await?;
     let new_bytes = need.new_bytes();
     if let Some(free) = store.room().await?.filter(|free| *free < new_bytes) {
         return Err(ImportError::NoRoom {
@@ -318,10 +315,7 @@ async fn now<S: Store>(bundle: &Bundle, store: &S, checked: &Checked) -> Result<
         let Some(site) = store.site(&folder).await? else {
             continue;
         };
-        if let Some(file) = site.files.get(carried::FILE) {
-            let Some(bytes) = read_small(store, &file.digest, MAX_CARRIED).await? else {
-                return Err(damaged_list(&folder, "it is missing or too large").into());
-            };
+        if let Some(bytes) = carried::read(store, &site).await? {
             now.carried.insert(folder.clone(), bytes);
         }
         now.names.sites.insert(folder, site);
@@ -355,10 +349,10 @@ async fn read_small<S: Store>(
     Ok(Some(collect(body, digest).await?))
 }
 
-async fn collect(body: Body, digest: &Digest) -> Result<Vec<u8>, ImportError> {
+pub(crate) async fn collect(body: Body, digest: &Digest) -> Result<Vec<u8>, StoreError> {
     use futures_util::TryStreamExt as _;
     use std::os::unix::fs::FileExt as _;
-    let failed = |source| kubepkg_core::store::StoreError::Source {
+    let failed = |source| StoreError::Source {
         digest: *digest,
         source,
     };

@@ -22,6 +22,7 @@ mod tags;
 mod upstream;
 mod vouched;
 mod wants;
+mod withdrawals;
 
 pub use check::{Checked, Trusted, verify, verify_head};
 pub use claims::{ClaimError, Problem};
@@ -31,3 +32,4 @@ pub use judge::Judged;
 pub use reset::reset;
 pub use vouched::Vouched;
 pub use wants::{Want, WantError};
+pub use withdrawals::{Withdrawals, withdrawals};

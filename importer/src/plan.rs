@@ -148,29 +148,16 @@ impl Plan {
         }
     }
 
-    /// The repository files: the bundle's own set where its index is newly accepted, else the
-    /// set that is there, with the bundle's roots where they are newer; in all cases with a
-    /// `carried.json` brought up to the bundle.
+    /// Publishes the repository files with an updated `carried.json`.
     fn site(&mut self, head: &Head, judged: &Judged, now: &Now) -> Result<(), ImportError> {
         let url = &judged.entry.url;
         let folder = url.folder();
         let old = now.names.sites.get(&folder);
-        let mut files = match old {
-            Some(old) if !judged.publishes() => {
-                let mut files = old.files.clone();
-                if judged.newer_root() {
-                    let offered = offered_files(head, judged, Some(old)).into_iter();
-                    files.extend(offered.filter(|(path, _)| is_root(path)));
-                }
-                files
-            }
-            old => offered_files(head, judged, old),
-        };
+        let mut files = site_files(head, judged, old);
         let carried = Bytes::from(updated(
-            url,
             now.carried.get(&folder).map(Vec::as_slice),
             head,
-            judged.index(),
+            judged,
         )?);
         let digest = Digest::sha256(&carried);
         let size = carried.len() as u64;
@@ -204,6 +191,26 @@ fn moved(
             place.repository, current.digest, new.digest
         )
     })
+}
+
+/// The repository files to publish: the bundle's if its index is newly accepted, otherwise the
+/// `old` ones together with any newer roots.
+pub(crate) fn site_files(
+    head: &Head,
+    judged: &Judged,
+    old: Option<&SiteEntry>,
+) -> BTreeMap<String, SiteFile> {
+    match old {
+        Some(old) if !judged.publishes() => {
+            let mut files = old.files.clone();
+            if judged.newer_root() {
+                let offered = offered_files(head, judged, Some(old)).into_iter();
+                files.extend(offered.filter(|(path, _)| is_root(path)));
+            }
+            files
+        }
+        old => offered_files(head, judged, old),
+    }
 }
 
 /// The files of the bundle that the verdict covers: the index and its signature, and with a

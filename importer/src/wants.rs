@@ -8,7 +8,7 @@ use kubepkg_core::bundle::Bundle;
 use kubepkg_core::bundle::head::{Head, HeadPackage};
 use kubepkg_core::bundle::verify::Closure;
 use kubepkg_core::descriptor::Platform;
-use kubepkg_core::error::{Classify, Kind};
+use kubepkg_core::error::{Classify, Kind, shown};
 use kubepkg_core::index::Withdrawn;
 use kubepkg_core::keys::{KeyId, PublicKey};
 use kubepkg_core::location::CanonicalUrl;
@@ -297,7 +297,7 @@ impl<'a> Wants<'a> {
             Some(Want::Withdrawn {
                 package: format!("{} {}{build}", package.name, package.version),
                 since: said.since.to_string(),
-                reason: said.reason.clone(),
+                reason: shown(&said.reason),
             })
         };
         self.head.packages.iter().filter_map(statement).collect()

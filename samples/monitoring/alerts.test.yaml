@@ -217,3 +217,31 @@ tests:
             exp_annotations:
               summary: All content of the mirror at a was not read for 31d 0h 0m 0s.
               description: A large store may need a higher `--scrub-rate`; else the log says why it stands.
+
+  # a: withdrawn version with details; b: only the number is visible; c: none
+  - interval: 1m
+    input_series:
+      - series: 'kubepkg_mirror_withdrawn_version_info{instance="a", package="web", version="1.0.0", reason="CVE-2026-1234", replacement="1.0.1"}'
+        values: 1x10
+      - series: 'kubepkg_mirror_withdrawn_versions{instance="a"}'
+        values: 1x10
+      - series: 'kubepkg_mirror_withdrawn_versions{instance="b"}'
+        values: 1x10
+      - series: 'kubepkg_mirror_withdrawn_versions{instance="c"}'
+        values: 0x10
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: KubepkgMirrorVersionWithdrawn
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, package: web, version: 1.0.0, reason: CVE-2026-1234, replacement: 1.0.1}
+            exp_annotations:
+              summary: "The mirror at a holds a withdrawn version: web 1.0.0 (CVE-2026-1234)."
+              description: >-
+                Move clusters to 1.0.1, then run `kubepkg mirror prune --package NAME@VERSION`.
+                `kubepkg mirror list` shows all withdrawals.
+          - exp_labels: {severity: warning, instance: b}
+            exp_annotations:
+              summary: The mirror at b holds a withdrawn version.
+              description: >-
+                Move clusters to another version, then run `kubepkg mirror prune --package NAME@VERSION`.
+                `kubepkg mirror list` shows all withdrawals.

@@ -112,6 +112,19 @@ groups:
           summary: The index {{ $labels.url }} has expired.
           description: Clusters refuse to install from it. Import a bundle that was made from a newer one.
 
+      - alert: KubepkgMirrorVersionWithdrawn
+        # A login that may not read everything sees only the number.
+        expr: kubepkg_mirror_withdrawn_version_info or on (instance) kubepkg_mirror_withdrawn_versions > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: >-
+            The mirror at {{ $labels.instance }} holds a withdrawn version
+            {{- with $labels.package }}: {{ . }} {{ $labels.version }} ({{ $labels.reason }}){{ end }}.
+          description: >-
+            Move clusters to {{ or $labels.replacement "another version" }}, then run
+            `kubepkg mirror prune --package NAME@VERSION`. `kubepkg mirror list` shows all withdrawals.
+
       - alert: KubepkgMirrorContentDamaged
         expr: kubepkg_mirror_quarantined_contents > 0
         labels:

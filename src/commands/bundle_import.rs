@@ -5,12 +5,15 @@ use std::time::{Duration, Instant};
 
 use kubepkg_core::bundle::Bundle;
 use kubepkg_core::store::ReceiptIndex;
+use kubepkg_core::text::one_line;
 use kubepkg_core::time::Time;
-use kubepkg_importer::{Imported, Options, Trusted, import, verify_head};
+use kubepkg_core::trust::CURRENT;
+use kubepkg_importer::{Imported, Options, Trusted, import, verify_head, withdrawals};
 use kubepkg_mirror::bucket::{BucketMode, BucketStore};
 use kubepkg_mirror::store::{FileStore, OpenMode};
 use serde_json::json;
 
+use super::mirror_list::unchecked_withdrawals;
 use super::{bucket_place, store_folder};
 use crate::cli::{AsOf, BundleKeys, Format, Reporting, Trust};
 use crate::interrupt;
@@ -24,22 +27,24 @@ use crate::units::{local_time, size, span};
 #[command(
     after_help = "Example:\n  kubepkg bundle import site.tar --store /srv/mirror --public-key \
                   release.pub",
-    after_long_help = "What is trusted: the keys given here or with an earlier import into this \
-                       store, and what it accepted before; nothing in the file. What is written: \
-                       content and names in the store, and who is trusted, all in one step \
-                       after everything was checked. Later imports need no keys; other ones need \
-                       --change-trust. A second run with the same file does nothing and says so; \
-                       an interrupted one is simply run again.\n\nExample:\n  kubepkg bundle import site.tar --store /srv/mirror \
+    after_long_help = "Verifies the bundle with the keys given here or in an earlier import into \
+                       this store; keys inside the bundle are never trusted. Then commits \
+                       content, tags and the trust policy in one step. Later imports need no \
+                       keys, and different keys need --change-trust.\n\n\
+                       Warns about every package version in the store that its publisher has \
+                       withdrawn. Importing the same file again changes nothing. To resume an \
+                       interrupted import, run it again.\n\n\
+                       Example:\n  kubepkg bundle import site.tar --store /srv/mirror \
                        --public-key release.pub"
 )]
 pub struct Arguments {
     /// The bundle
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX; made if there is none
+    /// Import into this folder or s3://BUCKET/PREFIX; the store is created if needed
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
-    /// Accept images that no signed package pins by digest, and content of no package
+    /// Accept images that no signed package pins by digest, and unsigned bundles without packages
     #[arg(long)]
     pub allow_unpinned_images: bool,
     /// Who may have signed the bundle itself.
@@ -48,16 +53,16 @@ pub struct Arguments {
     /// Let a package move its tags back to an older version, or to fewer signatures of the same one
     #[arg(long)]
     pub allow_tag_back: bool,
-    /// Take in versions their publisher has withdrawn
+    /// Import versions that their publisher has withdrawn
     #[arg(long)]
     pub allow_withdrawn: bool,
-    /// How many processors are used; all of them when not given
+    /// Use this many processors; all by default
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=256))]
     pub jobs: Option<u16>,
     /// Whom to trust.
     #[command(flatten)]
     pub trust: Trust,
-    /// Let these flags take the place of who the store trusts for a repository
+    /// Replace the store's trust policy for a repository with these flags
     #[arg(help_heading = "Trust", long)]
     pub change_trust: bool,
     /// When expiry is judged.
@@ -105,7 +110,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     // the last step may be on its way to the disk
     let again = "run the same command again: it continues, or finds nothing to do";
     let began = Instant::now();
-    let imported = interrupt::run(printer, again, async {
+    let (mut imported, withdrawn) = interrupt::run(printer, again, async {
         if let Some(bucket) = bucket {
             let new = !BucketStore::is_in(&bucket).await?;
             if new {
@@ -117,7 +122,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
             }
             let imported = import(&bundle, &store, &trusted, options, &meter).await;
             store.settle().await;
-            return Ok(imported?);
+            return Ok((imported?, withdrawals(&store).await));
         }
         let new = !FileStore::is_at(&arguments.store)?;
         if new {
@@ -128,15 +133,21 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
         if new {
             printer.say(&made(&arguments));
         }
-        Ok(import(&bundle, &store, &trusted, options, &meter).await?)
+        let imported = import(&bundle, &store, &trusted, options, &meter).await?;
+        Ok((imported, withdrawals(&store).await))
     })?;
+    // These describe the store's present state, so the stored receipt does not have them.
+    let warnings = &mut imported.receipt.warnings;
+    warnings.extend(withdrawn.versions.iter().map(ToString::to_string));
+    warnings.extend(unchecked_withdrawals(&withdrawn));
     for warning in &imported.receipt.warnings {
-        printer.warn(warning);
+        printer.warn(&one_line(warning));
     }
     match arguments.reporting.output {
         Format::Json => printer.answer_json(&json!({
             "commit": imported.commit,
             "receipt": imported.receipt,
+            "withdrawn": withdrawn.versions,
         })),
         Format::Table => {
             if let Some(time) = arguments.as_of.as_of {
@@ -149,6 +160,9 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
             printer.answer(&told(&arguments, &bundle, &imported, began.elapsed()))?;
             for index in &imported.receipt.repositories {
                 printer.say(&acceptable(index));
+                if let Some(note) = unused_root(&bundle, index) {
+                    printer.say(&note);
+                }
             }
             Ok(())
         }
@@ -160,6 +174,18 @@ fn made(arguments: &Arguments) -> String {
         "made a new store in {}; nothing was accepted here before",
         arguments.store.display()
     )
+}
+
+/// Points out a root of trust that the bundle carries and the store does not use.
+fn unused_root(bundle: &Bundle, index: &ReceiptIndex) -> Option<String> {
+    let url = index.url.parse().ok()?;
+    let carried = bundle.layout().repository_file(&url, CURRENT).is_some();
+    (carried && index.root.is_none()).then(|| {
+        format!(
+            "{url} now has a root of trust; to use it, get the root keys from the publisher and \
+             import with --root-key FILE --change-trust"
+        )
+    })
 }
 
 /// How long clusters behind this mirror can go on with an index.
@@ -188,7 +214,7 @@ fn told(arguments: &Arguments, bundle: &Bundle, imported: &Imported, took: Durat
     let store = arguments.store.display();
     match imported.commit {
         None if imported.receipt.new_bytes > 0 => format!(
-            "{store} had lost {} of bundle {}, which are there again; no name was changed",
+            "restored {} of bundle {} that {store} had lost; no name was changed",
             size(imported.receipt.new_bytes),
             bundle.id()
         ),

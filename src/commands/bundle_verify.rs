@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use kubepkg_core::bundle::Bundle;
+use kubepkg_core::text::one_line;
 use kubepkg_core::time::Time;
 use kubepkg_importer::{Checked, Judged, Trusted, Vouched, verify};
 use serde_json::json;
@@ -19,16 +20,16 @@ use crate::units::{size, span};
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg bundle verify site.tar --public-key release.pub",
-    after_long_help = "What is trusted: the public keys given here, nothing in the file. \
-                       Signatures, packages, charts, images and the digest of every byte are \
-                       checked. Nothing is written, so it can be run any number of times.\n\n\
+    after_long_help = "Verifies signatures, packages, charts, images and the digest of every byte \
+                       with the keys given here; keys inside the bundle are never trusted. Writes \
+                       nothing.\n\n\
                        Example:\n  kubepkg bundle verify site.tar --public-key release.pub"
 )]
 pub struct Arguments {
     /// The bundle
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// Accept images that no signed package pins by digest, and content of no package
+    /// Accept images that no signed package pins by digest, and unsigned bundles without packages
     #[arg(long)]
     pub allow_unpinned_images: bool,
     /// Who may have signed the bundle itself.
@@ -37,7 +38,7 @@ pub struct Arguments {
     /// Accept versions their publisher has withdrawn
     #[arg(long)]
     pub allow_withdrawn: bool,
-    /// How many processors are used; all of them when not given
+    /// Use this many processors; all by default
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=256))]
     pub jobs: Option<u16>,
     /// Whom to trust.
@@ -82,7 +83,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
         Ok(tokio::task::spawn_blocking(work).await??)
     })?;
     for warning in &checked.warnings {
-        printer.warn(warning);
+        printer.warn(&one_line(warning));
     }
     let size_of_file = bundle.layout().len();
     match arguments.reporting.output {

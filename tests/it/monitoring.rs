@@ -180,10 +180,12 @@ fn samples_and_documentation_name_metrics_that_are_there() {
     // the certificate it made for itself holds for ten years
     let until = all["kubepkg_mirror_certificate_not_after_timestamp_seconds"];
     assert!(until > (Time::now().unix() + 9 * 365 * 86_400) as f64);
-    let told: BTreeSet<String> = all
+    let mut told: BTreeSet<String> = all
         .into_keys()
         .map(|key| key.split('{').next().unwrap().to_owned())
         .collect();
+    // It exists only while a version is withdrawn; see the tests of withdrawals.
+    told.insert("kubepkg_mirror_withdrawn_version_info".to_owned());
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let read = |file: &str| std::fs::read_to_string(root.join(file)).expect(file);
     for file in ["alerts.yaml", "alerts.test.yaml", "dashboard.json"] {

@@ -3,7 +3,7 @@
 use kubepkg_core::time::Time;
 
 use super::text::{Metric, Text, Type};
-use super::{Counted, Kind};
+use super::{Counted, Kind, withdrawals};
 use crate::http::{Condition, Seen};
 use crate::store::Scrubbed;
 use crate::wanted::MISS_KINDS;
@@ -49,6 +49,7 @@ pub(crate) fn expose(told: &Told<'_>) -> String {
         .is(told.wanted);
         upkeep(&mut text, seen);
         imports(&mut text, seen);
+        withdrawals::write(&mut text, seen, told.indexes);
         if told.indexes {
             freshness(&mut text, seen);
         }

@@ -7,6 +7,7 @@
 mod exposition;
 mod kind;
 mod text;
+mod withdrawals;
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

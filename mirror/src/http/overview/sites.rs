@@ -3,9 +3,10 @@
 use std::sync::Arc;
 
 use kubepkg_core::Digest;
-use kubepkg_core::carried::{self, Carried};
+use kubepkg_core::carried::{self, Carried, WithdrawnVersion};
 use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::store::{Names, SiteEntry};
+use kubepkg_core::trust::Memory;
 
 use crate::http::content::read_all;
 use crate::source::Source;
@@ -24,7 +25,9 @@ pub(crate) struct SiteSeen {
     /// Digest of the index file.
     pub index: Option<Digest>,
     /// The packages that are here; `None` where that cannot be read.
-    pub carried: Option<Carried>,
+    pub carried: Option<Arc<Carried>>,
+    /// The versions among them that were withdrawn.
+    pub withdrawn: Vec<WithdrawnVersion>,
     /// Digest of the list they were read from.
     list: Option<Digest>,
 }
@@ -36,7 +39,8 @@ impl SiteSeen {
         SiteSeen {
             url: carried.repository.clone(),
             index: None,
-            carried: Some(carried),
+            carried: Some(Arc::new(carried)),
+            withdrawn: Vec::new(),
             list: None,
         }
     }
@@ -48,24 +52,32 @@ pub(super) fn of(
     names: &Names,
     before: Option<&Vec<Arc<SiteSeen>>>,
 ) -> Vec<Arc<SiteSeen>> {
+    let records: Vec<Memory> = names
+        .trust
+        .values()
+        .filter_map(|json| Memory::from_value(json).ok())
+        .collect();
     let mut sites: Vec<Arc<SiteSeen>> = Vec::new();
     for (folder, site) in names.sites.iter().take(SITES) {
         let digest = |file: &str| site.files.get(file).map(|file| file.digest);
         let (index, list) = (digest(site.url.file_name()), digest(carried::FILE));
         let mut known = before.into_iter().flatten();
-        let same = known.find(|seen| {
-            let read = seen.carried.is_some() || list.is_none();
-            seen.url == site.url && seen.index == index && seen.list == list && read
-        });
-        sites.push(match same {
-            Some(seen) => Arc::clone(seen),
-            None => Arc::new(SiteSeen {
-                url: site.url.clone(),
-                index,
-                carried: read(source, folder, site),
-                list,
-            }),
-        });
+        let carried = known
+            .find(|seen| seen.list == list)
+            .and_then(|seen| seen.carried.clone())
+            .or_else(|| read(source, folder, site).map(Arc::new));
+        let record = records.iter().find(|record| record.url == site.url);
+        let withdrawn = match (&carried, record) {
+            (Some(carried), Some(record)) => carried.withdrawn(record),
+            _ => Vec::new(),
+        };
+        sites.push(Arc::new(SiteSeen {
+            url: site.url.clone(),
+            index,
+            carried,
+            withdrawn,
+            list,
+        }));
     }
     sites.sort_by(|a, b| a.url.as_str().cmp(b.url.as_str()));
     sites

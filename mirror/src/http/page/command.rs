@@ -87,6 +87,17 @@ impl Address {
         &self.host
     }
 
+    /// The command that adds the charts directly below `folder` as a classic Helm repository.
+    pub(super) fn helm_repo_add(&self, folder: &str) -> String {
+        let ca = match self.ca {
+            // Helm stores the path as given and uses it later, from any folder.
+            Some(_) => format!(" --ca-file $PWD/{CA_FILE}"),
+            None => String::new(),
+        };
+        let name = folder.replace('/', "-");
+        format!("helm repo add {name} {}/charts/{folder}{ca}", self.url())
+    }
+
     /// The command that pulls a tag. Names and tags have no characters a shell knows.
     pub(super) fn pull(&self, what: What, repository: &RepositoryName, tag: &Tag) -> String {
         let host = &self.host;

@@ -1,6 +1,6 @@
 //! Which packages a page shows.
 
-use kubepkg_core::carried::CarriedVersion;
+use kubepkg_core::carried::{CarriedVersion, WithdrawnVersion};
 use kubepkg_core::name::PackageName;
 use kubepkg_core::version::Version;
 
@@ -32,6 +32,17 @@ pub(super) struct PackageRow<'s> {
     pub versions: Vec<String>,
     /// How many more there are.
     pub more: usize,
+    /// Its withdrawn versions, including those too old to be in `versions`.
+    pub withdrawn: Vec<&'s WithdrawnVersion>,
+}
+
+impl PackageRow<'_> {
+    /// Whether an entry of `versions` was withdrawn.
+    pub(super) fn is_withdrawn(&self, version: &str) -> bool {
+        self.withdrawn
+            .iter()
+            .any(|v| v.version_and_build() == version)
+    }
 }
 
 /// The packages that `search` finds by name, or by name and version (`web@1.0`).
@@ -53,7 +64,7 @@ pub(super) fn groups<'s>(
             total += 1;
             if room > 0 {
                 room -= 1;
-                rows.push(row(name, versions, version));
+                rows.push(row(site, name, versions, version));
             }
         }
         if total > 0 || search.is_empty() {
@@ -67,7 +78,12 @@ pub(super) fn groups<'s>(
     groups
 }
 
-fn row<'s>(name: &'s PackageName, versions: &[CarriedVersion], beginning: &str) -> PackageRow<'s> {
+fn row<'s>(
+    site: &'s SiteSeen,
+    name: &'s PackageName,
+    versions: &[CarriedVersion],
+    beginning: &str,
+) -> PackageRow<'s> {
     let wanted = versions.iter().filter(|v| v.version.starts_with(beginning));
     let mut wanted: Vec<&CarriedVersion> = wanted.collect();
     wanted.sort_by_cached_key(|v| std::cmp::Reverse((Version::parse(&v.version).ok(), v.build)));
@@ -80,6 +96,11 @@ fn row<'s>(name: &'s PackageName, versions: &[CarriedVersion], beginning: &str) 
         name,
         versions: shown.collect(),
         more,
+        withdrawn: site
+            .withdrawn
+            .iter()
+            .filter(|v| v.package == *name && v.version.starts_with(beginning))
+            .collect(),
     }
 }
 

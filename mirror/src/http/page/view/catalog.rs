@@ -1,12 +1,14 @@
 //! What is here: packages by their index, images and charts by their host.
 
+use std::collections::BTreeSet;
+
 use maud::{Markup, html};
 
-use super::wide;
+use super::{Shown, wide};
 use crate::http::page::asked::Asked;
-use crate::http::page::command::Address;
+use crate::http::page::command::What;
 use crate::http::page::listing::{Listing, ROWS, Row};
-use crate::http::page::packages::Group;
+use crate::http::page::packages::{Group, VERSIONS};
 use crate::http::page::words::{count, number};
 
 /// Packages, by the index they come from.
@@ -40,9 +42,13 @@ fn group_of(group: &Group<'_>) -> Markup {
                             @for (at, version) in package.versions.iter().enumerate() {
                                 @if at > 0 { ", " }
                                 span.version { (version) }
+                                @if package.is_withdrawn(version) { span.bad { " (withdrawn)" } }
                             }
                             @if package.more > 0 {
                                 span.more { " and " (number(package.more as u64)) " older" }
+                            }
+                            @for withdrawn in package.withdrawn.iter().take(VERSIONS) {
+                                div.bad { (withdrawn) }
                             }
                         }
                     }
@@ -68,7 +74,7 @@ fn group_of(group: &Group<'_>) -> Markup {
 }
 
 /// Repositories, by the host they come from.
-pub(super) fn repositories(listing: &Listing<'_>, address: &Address, asked: &Asked) -> Markup {
+pub(super) fn repositories(listing: &Listing<'_>, shown: &Shown<'_>, asked: &Asked) -> Markup {
     html! {
         section aria-labelledby="repositories" {
             h2 id="repositories" { "Images and charts" }
@@ -89,7 +95,7 @@ pub(super) fn repositories(listing: &Listing<'_>, address: &Address, asked: &Ask
                     ". A click on a command selects all of it."
                 }
             }
-            @for rows in listing.rows.chunk_by(|a, b| host(a) == host(b)) { (hosted(rows, address)) }
+            @for rows in listing.rows.chunk_by(|a, b| host(a) == host(b)) { (hosted(rows, shown)) }
             @if listing.pages > 1 { (turns(listing, asked)) }
         }
     }
@@ -101,10 +107,15 @@ fn host<'r>(row: &Row<'r>) -> &'r str {
     name.split('/').next().unwrap_or(name)
 }
 
-fn hosted(rows: &[Row<'_>], address: &Address) -> Markup {
+fn hosted(rows: &[Row<'_>], shown: &Shown<'_>) -> Markup {
     let host = rows.first().map_or("", host);
+    let chart_folders: BTreeSet<&str> = rows
+        .iter()
+        .filter(|row| row.tags.iter().any(|tag| tag.what == What::Chart))
+        .filter_map(|row| Some(row.name.as_str().rsplit_once('/')?.0))
+        .collect();
     let table = html! {
-        table {
+        table.pulls {
             thead {
                 tr {
                     th scope="col" { "Repository" }
@@ -113,16 +124,19 @@ fn hosted(rows: &[Row<'_>], address: &Address) -> Markup {
                     th scope="col" { "Pull it from here" }
                 }
             }
-            @for row in rows { tbody { (row_of(row, address)) } }
+            @for row in rows { tbody { (row_of(row, shown)) } }
         }
     };
     html! {
         h3 { span.name { (host) } }
         (wide(&format!("Repositories of {host}"), &table))
+        @for folder in chart_folders {
+            p { "As a classic Helm repository: " code.copy { (shown.address.helm_repo_add(folder)) } }
+        }
     }
 }
 
-fn row_of(row: &Row<'_>, address: &Address) -> Markup {
+fn row_of(row: &Row<'_>, shown: &Shown<'_>) -> Markup {
     let lines = row.tags.len() + usize::from(row.more > 0);
     html! {
         @if row.tags.is_empty() {
@@ -142,11 +156,17 @@ fn row_of(row: &Row<'_>, address: &Address) -> Markup {
                 td { span.name { (tag.tag) } " " span.kind { (tag.what.as_str()) } }
                 td {
                     @match tag.origin {
-                        Some(origin) => { (origin.package) " " (origin.version) }
+                        Some(origin) if origin.is_of_bundle() => span.none { "a bundle" },
+                        Some(origin) => {
+                            (origin.package) " " (origin.version)
+                            @if shown.withdrawn().any(|version| version.brought(origin)) {
+                                span.bad { " (withdrawn)" }
+                            }
+                        }
                         None => span.none { "a push" }
                     }
                 }
-                td { code.copy { (address.pull(tag.what, row.name, tag.tag)) } }
+                td { code.copy { (shown.address.pull(tag.what, row.name, tag.tag)) } }
             }
         }
         @if row.more > 0 {

@@ -5,6 +5,7 @@ mod problems;
 mod reach;
 mod state;
 
+use kubepkg_core::carried::WithdrawnVersion;
 use kubepkg_core::name::RepositoryName;
 use kubepkg_core::store::ReceiptIndex;
 use kubepkg_core::time::Time;
@@ -46,6 +47,11 @@ impl Shown<'_> {
     fn sites(&self) -> impl Iterator<Item = &SiteSeen> {
         let sites = self.seen.sites.iter().map(|site| &**site);
         sites.filter(|site| self.reader.reads_index(&site.url))
+    }
+
+    /// The withdrawn versions of those indexes that the store holds.
+    fn withdrawn(&self) -> impl Iterator<Item = &WithdrawnVersion> {
+        self.sites().flat_map(|site| &site.withdrawn)
     }
 
     /// What was last said of an index.
@@ -112,7 +118,7 @@ pub(super) fn page(shown: &Shown<'_>, asked: &Asked) -> Markup {
                         (problems::section(shown))
                     }
                     @if asked.page == 1 { (catalog::packages(&packages, asked)) }
-                    (catalog::repositories(&listing, &shown.address, asked))
+                    (catalog::repositories(&listing, shown, asked))
                     @if asked.is_whole() {
                         (state::indexes(shown))
                         @if shown.everything {

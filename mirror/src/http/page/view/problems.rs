@@ -8,6 +8,9 @@ use crate::http::page::words::{count, distance, size};
 /// Below one part in so many, free space is worth a warning.
 const LOW: u64 = 10;
 
+/// Withdrawn versions that are listed one by one.
+const MAX_WITHDRAWN: usize = 20;
+
 /// Something that needs somebody.
 type Problem = (State, Markup);
 
@@ -16,6 +19,7 @@ pub(super) fn section(shown: &Shown<'_>) -> Markup {
     let mut found = of_server(shown);
     found.extend(of_store(shown));
     found.extend(of_indexes(shown));
+    found.extend(withdrawals(shown));
     html! {
         @if !found.is_empty() {
             section.problems aria-labelledby="problems" {
@@ -77,8 +81,8 @@ fn of_store(shown: &Shown<'_>) -> Vec<Problem> {
         found.push((
             State::Bad,
             html! {
-                (count(damaged, "piece", "pieces")) " of content were found damaged or missing and \
-                are not served until they are brought again: "
+                "The store has " (count(damaged, "blob or manifest that is", "blobs or manifests that are"))
+                " damaged or missing. Import or push such content again to serve it; "
                 code { "kubepkg mirror check --store DIR" } " on its host says which."
             },
         ));
@@ -125,6 +129,24 @@ fn of_indexes(shown: &Shown<'_>) -> Vec<Problem> {
                 (distance(until, shown.now)) ": import a bundle made from a newer one."
             },
         ));
+    }
+    found
+}
+
+fn withdrawals(shown: &Shown<'_>) -> Vec<Problem> {
+    let mut withdrawn = shown.withdrawn();
+    let mut found: Vec<Problem> = withdrawn
+        .by_ref()
+        .take(MAX_WITHDRAWN)
+        .map(|version| (State::Bad, html! { (version) }))
+        .collect();
+    let more = withdrawn.count() as u64;
+    if more > 0 {
+        let text = html! {
+            (count(more, "more version was", "more versions were")) " withdrawn: "
+            code { "kubepkg mirror list --store DIR" } " lists all."
+        };
+        found.push((State::Bad, text));
     }
     found
 }
