@@ -5,6 +5,7 @@
 #
 # path   one repository, or all below with /** at the end; * is any one element
 # names  users, groups, `users` (everybody with a login), `anyone` (without one too)
+#        [] means nobody; a member without a value is an error
 apiVersion: kubepkg.dev/v1
 kind: MirrorAccess
 
@@ -24,6 +25,10 @@ rules:
   pull: [team, ci]
   push: [ci]
   delete: [alice]
+# carried files, by the name they have below /files/
+- path: files.kubepkg.dev/licences/**
+  pull: [team]
+  push: []
 # a place for everybody to try things
 - path: sandbox/**
   push: [anyone]

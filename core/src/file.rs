@@ -110,20 +110,22 @@ impl FileName {
     /// Path of its repository, below [`HOST`]: what is legal of the name, for people, and the
     /// beginning of the name's hash.
     pub fn repository(&self) -> String {
-        let mut slug = String::new();
-        for c in self.0.chars().take(MAX_SLUG) {
-            match c.to_ascii_lowercase() {
-                c if c.is_ascii_alphanumeric() => slug.push(c),
-                _ if slug.is_empty() || slug.ends_with('-') => {}
-                _ => slug.push('-'),
-            }
-        }
         let hash = Digest::sha256(self.0.as_bytes()).hex();
         let hash = &hash[..HASH];
-        match slug.trim_matches('-') {
+        match slug(&self.0).as_str() {
             "" => hash.to_owned(),
             slug => format!("{slug}-{hash}"),
         }
+    }
+
+    /// The full name of its repository in a mirror.
+    pub fn mirror_repository(&self) -> String {
+        format!("{HOST}/{}", self.repository())
+    }
+
+    /// The path by which access rules name the file.
+    pub fn rule_path(&self) -> String {
+        format!("{HOST}/{self}")
     }
 
     /// The reference under which a mirror has the file: `files.kubepkg.dev/…:latest`.
@@ -154,6 +156,33 @@ impl FileName {
         // texts and numbers only: nothing that JSON cannot hold
         serde_json::to_vec(&manifest).unwrap_or_default()
     }
+}
+
+/// The readable part of a file's repository name.
+fn slug(name: &str) -> String {
+    let mut slug = String::new();
+    for c in name.chars().take(MAX_SLUG) {
+        match c.to_ascii_lowercase() {
+            c if c.is_ascii_alphanumeric() => slug.push(c),
+            _ if slug.is_empty() || slug.ends_with('-') => {}
+            _ => slug.push('-'),
+        }
+    }
+    slug.trim_end_matches('-').to_owned()
+}
+
+/// Whether `repository` of a mirror can be that of a file at or below `folder`, judged by its
+/// name alone. An empty `folder` stands for all files.
+pub fn may_store_file_in(repository: &str, folder: &str) -> bool {
+    let Some((HOST, name)) = repository.split_once('/') else {
+        return false;
+    };
+    let hash = name.rsplit_once('-').map_or(name, |(_, hash)| hash);
+    let prefix = slug(folder);
+    !name.contains('/')
+        && hash.len() == HASH
+        && hash.bytes().all(|byte| byte.is_ascii_hexdigit())
+        && (prefix.is_empty() || name.starts_with(&format!("{prefix}-")))
 }
 
 /// A file as its manifest describes it.

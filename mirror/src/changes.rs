@@ -3,7 +3,7 @@
 
 use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::Duration;
 
 /// What a file looks like from outside; `None` where there is none.
@@ -93,19 +93,6 @@ fn of(m: Metadata) -> Look {
     ))
 }
 
-/// Reads a file of settings as text, at most `limit` bytes of it.
-pub(crate) fn read_bounded(path: &Path, limit: u64) -> std::io::Result<Vec<u8>> {
-    use std::io::Read as _;
-    let mut bytes = Vec::new();
-    let file = std::fs::File::open(path)?;
-    file.take(limit + 1).read_to_end(&mut bytes)?;
-    if bytes.len() as u64 > limit {
-        let why = format!("it is longer than {limit} bytes");
-        return Err(std::io::Error::new(std::io::ErrorKind::FileTooLarge, why));
-    }
-    Ok(bytes)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -143,15 +130,5 @@ mod tests {
         assert!(!changes.again, "this is another");
         changes.took(true);
         assert!(!changes.due());
-    }
-
-    #[test]
-    fn a_file_without_end_is_not_read_to_its_end() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("a");
-        std::fs::write(&file, "12345").unwrap();
-        assert_eq!(read_bounded(&file, 5).unwrap(), b"12345");
-        assert!(read_bounded(&file, 4).is_err());
-        assert!(read_bounded(&folder.path().join("b"), 4).is_err());
     }
 }

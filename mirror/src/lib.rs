@@ -20,6 +20,7 @@ pub mod namespace;
 mod owner;
 pub mod route;
 pub mod serve;
+mod settings_text;
 pub mod sink;
 pub mod source;
 pub mod store;

@@ -1,14 +1,16 @@
 //! `mirror user`: who may log in to a mirror.
 
-use std::io::Read as _;
+mod target;
+
 use std::path::{Path, PathBuf};
 
+use kubepkg_core::text;
 use kubepkg_mirror::access::{AccessFiles, Action, Gate, Users, Who};
-use kubepkg_mirror::namespace::in_library;
 use kubepkg_mirror::store::FileStore;
 use serde_json::json;
 use zeroize::Zeroizing;
 
+use self::target::Target;
 use super::{bucket_place, store_folder};
 use crate::cli::{Format, MirrorUserVerb, Reporting};
 use crate::error::CommandError;
@@ -26,10 +28,10 @@ const HINT: &str =
 /// Where users are kept.
 #[derive(Clone, Debug, clap::Args)]
 pub struct Where {
-    /// The mirror's store on this host; its users are in the file `users` there
+    /// Use the file `users` in this store's folder
     #[arg(long, value_name = "DIR", required_unless_present = "htpasswd")]
     pub store: Option<PathBuf>,
-    /// The file of users that `mirror serve --htpasswd` names, in place of the store's
+    /// Use this file instead, as `mirror serve --htpasswd` does
     #[arg(long, value_name = "FILE")]
     pub htpasswd: Option<PathBuf>,
 }
@@ -38,12 +40,12 @@ pub struct Where {
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror user add alice --store /srv/mirror",
-    after_long_help = "Asks for a password, twice, and notes the user with its bcrypt hash in the \
-                       form of htpasswd. A mirror that is served\nreads it within seconds, without \
-                       a restart. With the first user a mirror knows logins: users may push, \
-                       everybody may\nread; rules say more (mirror serve --access). A second run \
-                       gives the user another password.\n\nExample:\n  kubepkg mirror user add \
-                       robot --store /srv/mirror --password-file robot.txt"
+    after_long_help = "Asks for a password and stores its bcrypt hash in htpasswd format. For an \
+                       existing user, changes the password. A running mirror picks it up within \
+                       seconds. Users may push and everyone may read, unless rules say otherwise \
+                       (mirror serve --access).\n\n\
+                       Example:\n  kubepkg mirror user add robot --store /srv/mirror \
+                       --password-file robot.txt"
 )]
 pub struct Add {
     /// The user's name
@@ -61,9 +63,9 @@ pub struct Add {
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror user rm alice --store /srv/mirror",
-    after_long_help = "Takes the user away. Within seconds a mirror that is served takes neither \
-                       the password nor a token made with it. What the\nuser pushed \
-                       stays.\n\nExample:\n  kubepkg mirror user rm alice --store /srv/mirror"
+    after_long_help = "Removes the user. Within seconds a running mirror refuses the user's \
+                       password and tokens. Content that the user pushed stays.\n\n\
+                       Example:\n  kubepkg mirror user rm alice --store /srv/mirror"
 )]
 pub struct Remove {
     /// The user's name
@@ -88,27 +90,26 @@ pub struct List {
 #[command(
     after_help = "Example:\n  kubepkg mirror user may alice team/app --store /srv/mirror --access \
                   access.yaml",
-    after_long_help = "Says what the user may do with a repository at a mirror that is served with \
-                       these settings, and which rule says so, by\nits place in the file. The first \
-                       rule whose path fits decides. With anyone in place of a name: what may be done \
-                       without a\nlogin. The repository need not be there; nothing is \
-                       changed.\n\nExample:\n  kubepkg mirror user may anyone \
-                       docker.io/library/busybox --store /srv/mirror"
+    after_long_help = "Shows whether the user may pull, push and delete, and which rule decides. \
+                       The name `anyone` stands for clients without a login. The repository or \
+                       file need not exist. Changes nothing.\n\n\
+                       Example:\n  kubepkg mirror user may anyone docker.io/library/busybox \
+                       --store /srv/mirror"
 )]
 pub struct May {
     /// The user's name, or anyone for those without a login
     #[arg(value_name = "NAME")]
     pub name: String,
-    /// The repository, as <host>/<path>
-    #[arg(value_name = "REPOSITORY", value_parser = super::mirror_reference::parse_place)]
-    pub repository: super::mirror_reference::Place,
+    /// The repository as HOST/PATH, or a carried file as files.kubepkg.dev/NAME
+    #[arg(value_name = "REPOSITORY", value_parser = Target::parse)]
+    pub repository: Target,
     /// Where.
     #[command(flatten)]
     pub place: Where,
-    /// The file of rules that `mirror serve --access` names
+    /// Apply these rules, as `mirror serve --access` does
     #[arg(long, value_name = "FILE")]
     pub access: Option<PathBuf>,
-    /// The mirror is served with --anonymous-push
+    /// Assume that the mirror runs with --anonymous-push
     #[arg(long)]
     pub anonymous_push: bool,
     /// Form of the answer.
@@ -170,6 +171,9 @@ fn add(arguments: &Add, printer: &Printer) -> anyhow::Result<()> {
         true => printer.say(&format!("{name} has another password now ({file})")),
         false => printer.say(&format!("{name} may log in now ({file})")),
     }
+    if password.trim() != password.as_str() {
+        printer.warn("the password begins or ends with a space, which is part of it");
+    }
     Ok(())
 }
 
@@ -206,13 +210,12 @@ fn may(arguments: &May, printer: &Printer) -> anyhow::Result<()> {
             return Err(absent.at(file.display()).hint(HINT).into());
         }
     };
-    // as it is stored
-    let repository = &arguments.repository.repository;
-    let repository = in_library(repository).unwrap_or_else(|| repository.clone());
-    let decisions = Action::ALL.map(|action| {
-        let decision = gate.decides(&who, action, repository.as_str());
-        (action.as_str(), decision)
-    });
+    let target = &arguments.repository;
+    if let Some(store) = &arguments.place.store {
+        target.load_file_name(&gate, store, printer)?;
+    }
+    let repository = target.to_string();
+    let decisions = Action::ALL.map(|action| (action.as_str(), target.decide(&gate, &who, action)));
     match arguments.reporting.output {
         Format::Json => {
             let actions = decisions.map(|(action, decision)| {
@@ -245,20 +248,15 @@ fn may(arguments: &May, printer: &Printer) -> anyhow::Result<()> {
     }
 }
 
-/// One line end after the password is not part of it.
+/// Line ends around the password are not part of it. Spaces are.
 fn from_file(path: &Path) -> Result<Zeroizing<String>, CommandError> {
     let failed = |error| CommandError::io("cannot read the password", error).at(path.display());
-    let mut text = Zeroizing::new(String::with_capacity(MAX_FILE as usize + 1));
-    match path.as_os_str() == "-" {
-        true => std::io::stdin().take(MAX_FILE).read_to_string(&mut text),
-        false => {
-            std::fs::File::open(path).and_then(|file| file.take(MAX_FILE).read_to_string(&mut text))
-        }
-    }
-    .map_err(failed)?;
-    let kept = text.strip_suffix('\n').unwrap_or(&text);
-    let kept = kept.strip_suffix('\r').unwrap_or(kept);
-    Ok(Zeroizing::new(kept.to_owned()))
+    let read = match path.as_os_str() == "-" {
+        true => text::read(std::io::stdin(), MAX_FILE),
+        false => text::read_file(path, MAX_FILE),
+    };
+    let text = Zeroizing::new(read.map_err(failed)?);
+    Ok(Zeroizing::new(text.trim_matches('\n').to_owned()))
 }
 
 fn ask(name: &str) -> Result<Zeroizing<String>, CommandError> {

@@ -47,8 +47,8 @@ pub enum AccessError {
         /// What is wrong with it.
         why: String,
     },
-    /// The rules do not read.
-    #[error("the rules do not read: {}", .source.problem)]
+    /// The rules cannot be parsed.
+    #[error("invalid access rules: {}", .source.problem)]
     Rules {
         /// The file.
         path: PathBuf,

@@ -2,11 +2,13 @@
 //! when they change, each for itself; what is new and cannot be used is said in the log, and the
 //! old goes on.
 
+mod carried_files;
 mod client;
 mod credentials;
 mod error;
 mod failures;
 mod passwords;
+mod pattern;
 mod rules;
 mod token;
 mod token_key;
@@ -22,6 +24,7 @@ use std::time::{Duration, Instant};
 use kubepkg_core::time::Time;
 use tokio::sync::Semaphore;
 
+use self::carried_files::FileNames;
 pub use self::client::Client;
 pub use self::credentials::Credentials;
 pub use self::error::AccessError;
@@ -35,7 +38,8 @@ use self::token::{Bearer, Tokens};
 pub use self::token_key::TokenKey;
 pub use self::users::Users;
 use self::verified::Verified;
-use crate::changes::{Changes, read_bounded};
+use crate::changes::Changes;
+use crate::settings_text;
 use crate::told::told;
 
 /// Logins that may wait for a processor; more are told to come again.
@@ -105,15 +109,16 @@ struct Settings {
 }
 
 impl Settings {
-    /// What is odd about them and does no harm. As long as nobody can log in at all nobody has
-    /// to be a user.
+    /// Probable mistakes in the rules. User names are checked only once there are users.
     fn doubts(&self, files: &AccessFiles) -> Vec<AccessError> {
-        let (Some(passwords), Some(path)) = (&self.passwords, &files.rules) else {
+        let Some(path) = &files.rules else {
             return Vec::new();
         };
-        let is_user = |name: &str| passwords.hash(name).is_some();
-        let doubts = self.rules.doubts(&is_user).into_iter();
-        let said = doubts.map(|(place, why)| AccessError::Meaning {
+        let mut doubts: Vec<_> = self.rules.ineffective().collect();
+        if let Some(passwords) = &self.passwords {
+            doubts.extend(self.rules.doubts(&|name| passwords.hash(name).is_some()));
+        }
+        let said = doubts.into_iter().map(|(place, why)| AccessError::Meaning {
             path: path.clone(),
             place,
             why,
@@ -127,6 +132,7 @@ impl Settings {
 struct Known {
     logins: AtomicBool,
     all_may_read: AtomicBool,
+    file_rules: AtomicBool,
 }
 
 impl Known {
@@ -134,6 +140,7 @@ impl Known {
         Known {
             logins: settings.passwords.is_some().into(),
             all_may_read: settings.rules.are_open().into(),
+            file_rules: settings.rules.select_files().into(),
         }
     }
 
@@ -142,6 +149,8 @@ impl Known {
         self.logins.store(logins, Ordering::Release);
         let open = settings.rules.are_open();
         self.all_may_read.store(open, Ordering::Release);
+        let file_rules = settings.rules.select_files();
+        self.file_rules.store(file_rules, Ordering::Release);
     }
 }
 
@@ -153,6 +162,7 @@ pub struct Gate {
     settings: RwLock<Arc<Settings>>,
     /// What is asked for each request, without a lock.
     known: Known,
+    file_names: FileNames,
     changes: Changes,
     unread: Unread,
     checks: Arc<Checks>,
@@ -215,6 +225,7 @@ impl Gate {
         };
         Ok(Gate {
             known: Known::of(&settings),
+            file_names: FileNames::default(),
             settings: RwLock::new(Arc::new(settings)),
             files,
             open,
@@ -279,16 +290,18 @@ impl Gate {
     /// Whether somebody may do this with a repository.
     pub fn allows(&self, who: &Who, action: Action, repository: &str) -> bool {
         let rules = &self.settings().rules;
-        rules.allow(who.user(), action, repository, self.open)
+        let resource = self.file_names.resolve(repository);
+        rules.evaluate(who.user(), action, &resource, self.open).0
     }
 
     /// The same, and which rule says so.
     pub fn decides(&self, who: &Who, action: Action, repository: &str) -> Decision {
         let rules = &self.settings().rules;
-        rules.decide(who.user(), action, repository, self.open)
+        let resource = self.file_names.resolve(repository);
+        rules.explain(who.user(), action, &resource, self.open)
     }
 
-    /// What of the rules is odd, as that they name somebody who is no user. It opens nothing.
+    /// Probable mistakes in the rules, such as an unknown user.
     pub fn doubts(&self) -> Vec<AccessError> {
         self.settings().doubts(&self.files)
     }
@@ -506,16 +519,16 @@ impl Gate {
 }
 
 fn read_passwords(files: &AccessFiles) -> Result<Option<Passwords>, AccessError> {
-    let (path, bytes) = match (&files.passwords, &files.users) {
-        (Some(path), _) => (path, read_bounded(path, passwords::MAX_FILE)),
-        (None, Some(path)) => match read_bounded(path, passwords::MAX_FILE) {
+    let (path, text) = match (&files.passwords, &files.users) {
+        (Some(path), _) => (path, settings_text::read(path, passwords::MAX_FILE)),
+        (None, Some(path)) => match settings_text::read(path, passwords::MAX_FILE) {
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
             read => (path, read),
         },
         (None, None) => return Ok(None),
     };
-    let bytes = bytes.map_err(AccessError::read("the users of the mirror", path))?;
-    let passwords = Passwords::parse(&String::from_utf8_lossy(&bytes));
+    let text = text.map_err(AccessError::read("the users of the mirror", path))?;
+    let passwords = Passwords::parse(&text);
     passwords
         .map(Some)
         .map_err(|(line, why)| AccessError::Login {
@@ -529,9 +542,9 @@ fn read_rules(files: &AccessFiles) -> Result<Rules, AccessError> {
     let Some(path) = &files.rules else {
         return Ok(Rules::default());
     };
-    let bytes = read_bounded(path, rules::MAX_FILE)
+    let text = settings_text::read(path, rules::MAX_FILE)
         .map_err(AccessError::read("the rules of the mirror", path))?;
-    Rules::parse(&String::from_utf8_lossy(&bytes)).map_err(|error| match error {
+    Rules::parse(&text).map_err(|error| match error {
         RulesError::Yaml(source) => AccessError::Rules {
             path: path.clone(),
             source,

@@ -38,8 +38,8 @@ impl Passwords {
         let mut users: BTreeMap<Arc<str>, Arc<str>> = BTreeMap::new();
         let mut costliest: Option<(u32, Arc<str>)> = None;
         for (at, line) in text.lines().enumerate() {
-            let line = line.trim_end_matches('\r');
-            if line.trim().is_empty() || line.starts_with('#') {
+            let line = line.trim();
+            if line.is_empty() || line.starts_with('#') {
                 continue;
             }
             let wrong = |why: String| (at + 1, why);
@@ -102,6 +102,7 @@ pub(super) fn check_name(name: &str) -> Result<(), String> {
         name if name.chars().any(|c| c.is_control() || c.is_whitespace()) => {
             "it holds spaces or control characters"
         }
+        name if name.contains(char::REPLACEMENT_CHARACTER) => "save the file as UTF-8",
         name if name.starts_with(['#', '@']) => "it begins with # or @",
         ANYONE | USERS => "in rules it has a meaning of its own",
         _ => return Ok(()),

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kubepkg_core::reference::{DOCKER_HUB, canonical_host};
 use kubepkg_core::yaml::{YamlError, strict};
 use serde::Deserialize;
 
 use super::passwords::check_name;
+use super::pattern::{Match, Pattern, Resource};
 
 /// Longest file of rules, in bytes.
 pub(super) const MAX_FILE: u64 = 1024 * 1024;
@@ -129,10 +129,9 @@ pub struct Rules {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Rule {
-    /// Elements; `*` is any one.
-    path: Vec<String>,
-    /// It ends with `**`: everything below counts.
-    below: bool,
+    path: Pattern,
+    /// What `path` means if it was copied from a URL, as in `files/secret/**`.
+    url_path: Option<Pattern>,
     pull: Option<Those>,
     push: Option<Those>,
     delete: Option<Those>,
@@ -150,7 +149,7 @@ pub enum RulesError {
 impl Rules {
     /// Reads rules. Whom they name need not be a user: [`Rules::doubts`] says who is none.
     pub fn parse(text: &str) -> Result<Rules, RulesError> {
-        let file: File = strict::from_str(text).map_err(RulesError::Yaml)?;
+        let file: File = strict::settings(text).map_err(RulesError::Yaml)?;
         let wrong = |place: &str, why: String| RulesError::Meaning(place.to_owned(), why);
         if file.api_version != API_VERSION || file.kind != KIND {
             let why = format!("begin it with apiVersion: {API_VERSION} and kind: {KIND}");
@@ -203,10 +202,10 @@ impl Rules {
         let mut rules = Vec::with_capacity(file.rules.len());
         for (at, rule) in file.rules.into_iter().enumerate() {
             let place = |member: &str| format!("rules[{at}].{member}");
-            let (path, below) = pattern(&rule.path).map_err(|why| wrong(&place("path"), why))?;
+            let path = Pattern::parse(&rule.path).map_err(|why| wrong(&place("path"), why))?;
             rules.push(Rule {
+                url_path: rule.pull.as_ref().and_then(|_| path.read_as_url()),
                 path,
-                below,
                 pull: those(place("pull"), rule.pull)?,
                 push: those(place("push"), rule.push)?,
                 delete: those(place("delete"), rule.delete)?,
@@ -245,11 +244,8 @@ impl Rules {
     /// Whether `user` (`None`: without a login) may do this with `repository`. `open`: where no
     /// rule says otherwise everybody may write.
     pub fn allow(&self, user: Option<&str>, action: Action, repository: &str, open: bool) -> bool {
-        match (self.ruling(action, repository), action) {
-            (Some((_, _, those)), _) => those.include(user),
-            (None, Action::Pull) => user.is_some() || self.anonymous == Anonymous::Pull,
-            (None, Action::Push | Action::Delete) => user.is_some() || open,
-        }
+        self.evaluate(user, action, &Resource::at(repository), open)
+            .0
     }
 
     /// The same, and which rule says so.
@@ -260,31 +256,77 @@ impl Rules {
         repository: &str,
         open: bool,
     ) -> Decision {
-        let ruling = self.ruling(action, repository);
-        Decision {
-            allowed: self.allow(user, action, repository, open),
-            rule: ruling.map(|(at, member, _)| Ruled {
-                place: format!("rules[{at}].{}", member.as_str()),
-                path: self.rules[at].path(),
-            }),
-        }
+        self.explain(user, action, &Resource::at(repository), open)
     }
 
-    /// Who may do this with a repository, by the rule that is first to fit it: its number and
-    /// the member that says so. `None` where it says nothing.
-    fn ruling(&self, action: Action, repository: &str) -> Option<(usize, Action, &Those)> {
-        let mut rules = self.rules.iter().enumerate();
-        let (at, rule) = rules.find(|(_, rule)| rule.fits(repository))?;
-        let push = || Some((Action::Push, rule.push.as_ref()?));
-        let (member, those) = match action {
-            Action::Pull => (Action::Pull, rule.pull.as_ref()?),
-            Action::Push => push()?,
-            Action::Delete => match &rule.delete {
-                Some(those) => (Action::Delete, those),
-                None => push()?,
-            },
+    /// Decides about `resource` and names the deciding rule.
+    pub(super) fn explain(
+        &self,
+        user: Option<&str>,
+        action: Action,
+        resource: &Resource<'_>,
+        open: bool,
+    ) -> Decision {
+        let (allowed, at) = self.evaluate(user, action, resource, open);
+        let rule = at.and_then(|at| {
+            let (member, _) = self.rules[at].member(action)?;
+            Some(Ruled {
+                place: format!("rules[{at}].{}", member.as_str()),
+                path: self.rules[at].path.to_string(),
+            })
+        });
+        Decision { allowed, rule }
+    }
+
+    /// Returns whether the action is allowed, and the position of the rule that decides.
+    pub(super) fn evaluate(
+        &self,
+        user: Option<&str>,
+        action: Action,
+        resource: &Resource<'_>,
+        open: bool,
+    ) -> (bool, Option<usize>) {
+        let default = match action {
+            Action::Pull => user.is_some() || self.anonymous == Anonymous::Pull,
+            Action::Push | Action::Delete => user.is_some() || open,
         };
-        Some((at, member, those))
+        for (at, rule) in self.rules.iter().enumerate() {
+            let allowed = || {
+                rule.member(action)
+                    .map_or(default, |(_, those)| those.include(user))
+            };
+            match rule.matches(action, resource) {
+                Match::Yes => return (allowed(), Some(at)),
+                Match::Possible if !allowed() => return (false, Some(at)),
+                Match::Possible | Match::No => {}
+            }
+        }
+        (default, None)
+    }
+
+    /// Whether any rule tells carried files apart.
+    pub(super) fn select_files(&self) -> bool {
+        self.rules
+            .iter()
+            .flat_map(Rule::patterns)
+            .any(Pattern::selects_files)
+    }
+
+    /// Whether any rule may match `resource` without being certain to.
+    pub(super) fn may_match(&self, resource: &Resource<'_>) -> bool {
+        let mut patterns = self.rules.iter().flat_map(Rule::patterns);
+        patterns.any(|pattern| pattern.matches(resource) == Match::Possible)
+    }
+
+    /// Returns place and message for each rule that protects less than it appears to.
+    pub(super) fn ineffective(&self) -> impl Iterator<Item = (String, String)> {
+        let why = "a rule for one chart archive does not hide the same chart in the OCI registry; \
+                   name the chart without version, like charts.example.com/stable/web";
+        self.rules
+            .iter()
+            .enumerate()
+            .filter(|(_, rule)| rule.patterns().all(Pattern::names_chart_archive))
+            .map(|(at, _)| (format!("rules[{at}].path"), why.to_owned()))
     }
 
     /// Whether anybody at all may write anywhere. `logins`: there are users; `open`: where no
@@ -299,7 +341,7 @@ impl Rules {
             if lets(rule.push.as_ref()) || lets(delete) {
                 return true;
             }
-            if rule.below && rule.path.is_empty() {
+            if rule.path.matches_everything() {
                 // no other one is ever asked
                 return false;
             }
@@ -315,258 +357,30 @@ impl Rules {
 }
 
 impl Rule {
-    /// The path as it was written.
-    fn path(&self) -> String {
-        let below = self.below.then_some("**");
-        let elements: Vec<&str> = self.path.iter().map(String::as_str).chain(below).collect();
-        elements.join("/")
+    fn patterns(&self) -> impl Iterator<Item = &Pattern> {
+        std::iter::once(&self.path).chain(&self.url_path)
     }
 
-    fn fits(&self, repository: &str) -> bool {
-        let mut elements = repository.split('/');
-        for want in &self.path {
-            match elements.next() {
-                Some(element) if want == "*" || want == element => {}
-                _ => return false,
+    fn matches(&self, action: Action, resource: &Resource<'_>) -> Match {
+        match (self.path.matches(resource), action, &self.url_path) {
+            (Match::No, Action::Pull, Some(path)) if path.matches(resource) != Match::No => {
+                Match::Possible
             }
+            (found, ..) => found,
         }
-        self.below || elements.next().is_none()
     }
-}
 
-fn pattern(path: &str) -> Result<(Vec<String>, bool), String> {
-    let refuse = |why: &str| {
-        let path = kubepkg_core::error::shown(path);
-        Err(format!("\"{path}\" fits no repository: {why}"))
-    };
-    let mut elements: Vec<String> = path.split('/').map(str::to_owned).collect();
-    let below = elements.last().is_some_and(|last| last == "**");
-    if below {
-        elements.pop();
-    }
-    for element in &elements {
-        match element.as_str() {
-            "*" => {}
-            "" => return refuse("write it like docker.io/library/busybox or docker.io/**"),
-            element if element.contains('*') => {
-                return refuse("* stands for one whole element, ** for all below, at the end");
-            }
-            element
-                if !element.bytes().all(|b| {
-                    b.is_ascii_lowercase() || b.is_ascii_digit() || b"._-".contains(&b)
-                }) =>
-            {
-                return refuse("names have lower case letters, digits and . _ - (a port is _5000)");
-            }
-            _ => {}
-        }
-    }
-    let host = elements.first().and_then(|first| canonical_host(first));
-    if let (Some(host), Some(first)) = (host, elements.first())
-        && host != *first
-    {
-        return refuse(&format!("the mirror calls this host {host}"));
-    }
-    match &elements[..] {
-        [host, one] if host == DOCKER_HUB && one != "*" && !below => {
-            refuse(&format!("write it {host}/library/{one}"))
-        }
-        _ => Ok((elements, below)),
+    /// The member that says who may do `action`; `delete` defaults to `push`.
+    fn member(&self, action: Action) -> Option<(Action, &Those)> {
+        let those = match action {
+            Action::Pull => &self.pull,
+            Action::Push => &self.push,
+            Action::Delete if self.delete.is_none() => return self.member(Action::Push),
+            Action::Delete => &self.delete,
+        };
+        Some((action, those.as_ref()?))
     }
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    const HEAD: &str = "apiVersion: kubepkg.dev/v1\nkind: MirrorAccess\n";
-
-    fn rules(text: &str) -> Rules {
-        Rules::parse(&format!("{HEAD}{text}")).unwrap()
-    }
-
-    #[test]
-    fn the_first_rule_that_fits_decides() {
-        let rules = rules(
-            "groups:\n  ci: [robot, bob]\nrules:\n\
-             - {path: ghcr.io/secret/**, pull: [alice, ci], push: [alice]}\n\
-             - {path: ghcr.io/*/open, push: [ci], delete: []}\n\
-             - {path: ghcr.io/**, pull: [users], push: []}\n",
-        );
-        use Action::{Delete, Pull, Push};
-        for (user, action, repository, want) in [
-            (None, Pull, "ghcr.io/secret/a", false),
-            (Some("alice"), Pull, "ghcr.io/secret/a/b", true),
-            (Some("robot"), Pull, "ghcr.io/secret", true),
-            (Some("eve"), Pull, "ghcr.io/secret/a", false),
-            (Some("alice"), Push, "ghcr.io/secret/a", true),
-            (Some("alice"), Delete, "ghcr.io/secret/a", true),
-            (Some("bob"), Push, "ghcr.io/secret/a", false),
-            (None, Pull, "ghcr.io/x/open", true),
-            (Some("bob"), Push, "ghcr.io/x/open", true),
-            (Some("bob"), Delete, "ghcr.io/x/open", false),
-            (Some("bob"), Push, "ghcr.io/x/open/more", false),
-            (None, Pull, "ghcr.io/other", false),
-            (Some("eve"), Pull, "ghcr.io/other", true),
-            (None, Pull, "docker.io/library/x", true),
-            (None, Push, "docker.io/library/x", false),
-            (Some("eve"), Push, "docker.io/library/x", true),
-        ] {
-            let got = rules.allow(user, action, repository, false);
-            assert_eq!(got, want, "{user:?} {action:?} {repository}");
-        }
-        assert!(rules.allow(None, Push, "docker.io/library/x", true));
-        assert!(!rules.allow(None, Push, "ghcr.io/other", true));
-        assert!(!rules.are_open() && !rules.let_write(false, false));
-    }
-
-    #[test]
-    fn the_rule_that_decides_is_named_as_it_stands_in_the_file() {
-        let rules = rules(
-            "rules:\n- {path: \"team/*\", push: [bob]}\n- {path: team/**, pull: [], delete: [bob]}\n",
-        );
-        for (action, repository, want) in [
-            (Action::Push, "team/a", Some(("rules[0].push", "team/*"))),
-            (Action::Delete, "team/a", Some(("rules[0].push", "team/*"))),
-            (Action::Pull, "team/a", None),
-            (Action::Pull, "team/a/b", Some(("rules[1].pull", "team/**"))),
-            (
-                Action::Delete,
-                "team/a/b",
-                Some(("rules[1].delete", "team/**")),
-            ),
-            (Action::Push, "team/a/b", None),
-            (Action::Push, "a", None),
-        ] {
-            for user in [None, Some("bob")] {
-                let decision = rules.decide(user, action, repository, false);
-                let allowed = rules.allow(user, action, repository, false);
-                assert_eq!(
-                    decision.allowed, allowed,
-                    "{user:?} {action:?} {repository}"
-                );
-                let rule = decision.rule.as_ref();
-                let rule = rule.map(|rule| (rule.place.as_str(), rule.path.as_str()));
-                assert_eq!(rule, want, "{action:?} {repository}");
-            }
-        }
-    }
-
-    #[test]
-    fn without_rules_everybody_reads_and_users_write() {
-        let default = Rules::default();
-        assert!(default.allow(None, Action::Pull, "a", false));
-        assert!(!default.allow(None, Action::Push, "a", false));
-        assert!(default.allow(Some("a"), Action::Push, "a", false));
-        assert!(default.are_open());
-        let closed = rules("anonymous: none\n");
-        assert!(!closed.allow(None, Action::Pull, "a", false));
-        assert!(closed.allow(Some("a"), Action::Pull, "a", false));
-        assert!(rules("rules:\n- {path: in/**, push: [anyone]}\n").let_write(false, false));
-    }
-
-    #[test]
-    fn nobody_writes_where_a_rule_for_all_says_so() {
-        use Action::{Delete, Pull, Push};
-        let none = rules("rules:\n- {path: \"**\", push: []}\n");
-        for user in [None, Some("alice")] {
-            for repository in ["a", "docker.io/library/x", "a/b/c/d"] {
-                assert!(none.allow(user, Pull, repository, true));
-                assert!(!none.allow(user, Push, repository, true));
-                assert!(!none.allow(user, Delete, repository, true));
-            }
-        }
-        assert!(!none.let_write(true, true));
-        // one before it counts, one behind it does not
-        for (text, lets) in [
-            (
-                "- {path: a, push: [alice]}\n- {path: \"**\", push: []}\n",
-                true,
-            ),
-            (
-                "- {path: \"**\", push: []}\n- {path: a, push: [alice]}\n",
-                false,
-            ),
-            ("- {path: \"**\", push: [], delete: [alice]}\n", true),
-            ("- {path: \"**\", pull: [alice]}\n", true),
-            ("- {path: a/**, push: []}\n", true),
-        ] {
-            let rules = rules(&format!("rules:\n{text}"));
-            assert_eq!(rules.let_write(true, false), lets, "{text}");
-        }
-        // without quotes it is something else in YAML, and is refused
-        let bare = format!("{HEAD}rules:\n- path: **\n  push: []\n");
-        assert!(matches!(Rules::parse(&bare), Err(RulesError::Yaml(_))));
-    }
-
-    #[test]
-    fn what_means_nothing_is_said_with_its_place() {
-        for (text, want) in [
-            ("rules:\n- {path: A/b}\n", "rules[0].path"),
-            ("rules:\n- {path: \"\"}\n", "rules[0].path"),
-            ("rules:\n- {path: \"a/**/b\"}\n", "rules[0].path"),
-            ("rules:\n- {path: \"a*\"}\n", "rules[0].path"),
-            ("rules:\n- {path: a, push: [\"b:b\"]}\n", "rules[0].push"),
-            ("groups: {users: [alice]}\n", "groups.users"),
-            ("groups: {g: [anyone]}\n", "groups.g"),
-            ("groups: {g: [alice], h: [g]}\n", "groups.h"),
-        ] {
-            match Rules::parse(&format!("{HEAD}{text}")) {
-                Err(RulesError::Meaning(place, _)) => assert_eq!(place, want, "{text}"),
-                other => panic!("{text}: {other:?}"),
-            }
-        }
-        let misspelt = format!("{HEAD}rules:\n- {{path: a, pul: []}}\n");
-        let Err(RulesError::Yaml(error)) = Rules::parse(&misspelt) else {
-            panic!("it was taken");
-        };
-        assert_eq!(error.line, Some(4));
-        assert!(matches!(
-            Rules::parse("apiVersion: v1\nkind: X\n"),
-            Err(RulesError::Meaning(..))
-        ));
-    }
-
-    #[test]
-    fn a_path_nothing_is_stored_under_is_refused_with_the_one_that_is() {
-        for (path, want) in [
-            ("index.docker.io/**", "calls this host docker.io"),
-            (
-                "registry-1.docker.io/library/x",
-                "calls this host docker.io",
-            ),
-            ("docker.io/busybox", "docker.io/library/busybox"),
-        ] {
-            match Rules::parse(&format!("{HEAD}rules:\n- {{path: {path}}}\n")) {
-                Err(RulesError::Meaning(_, why)) => assert!(why.contains(want), "{why}"),
-                other => panic!("{path}: {other:?}"),
-            }
-        }
-        for path in [
-            "docker.io/*",
-            "docker.io/x/**",
-            "docker.io/**",
-            "\"*/x\"",
-            "team/x",
-        ] {
-            rules(&format!("rules:\n- {{path: {path}}}\n"));
-        }
-    }
-
-    #[test]
-    fn who_is_no_user_is_said_and_may_do_nothing() {
-        let rules = rules(
-            "groups: {g: [alice, eve], bob: [alice]}\n\
-             rules:\n- {path: a, push: [eva, g, bob]}\n- {path: b, push: [eva]}\n",
-        );
-        let is_user = |name: &str| ["alice", "bob"].contains(&name);
-        let doubts = rules.doubts(&is_user);
-        let places: Vec<&str> = doubts.iter().map(|(place, _)| place.as_str()).collect();
-        assert_eq!(places, ["groups.bob", "groups.g", "rules[0].push"]);
-        assert!(doubts[2].1.contains("\"eva\"") && doubts[1].1.contains("\"eve\""));
-        assert!(doubts[0].1.contains("\"bob\" is a user too"));
-        assert!(rules.allow(Some("alice"), Action::Push, "a", false));
-        assert!(!rules.allow(Some("bob"), Action::Push, "a", true));
-        assert!(!rules.allow(None, Action::Push, "a", true));
-    }
-}
+mod tests;

@@ -6,12 +6,12 @@ use std::io::{self, Write as _};
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::{Path, PathBuf};
 
+use kubepkg_core::text;
 use sha2::{Digest as _, Sha256};
 use zeroize::Zeroizing;
 
 use super::error::AccessError;
 use super::token::random_key;
-use crate::changes::read_bounded;
 use crate::owner;
 use crate::told::told;
 
@@ -94,9 +94,16 @@ fn read_or_make(path: &Path) -> Result<Key, AccessError> {
 }
 
 fn read(path: &Path) -> Result<Key, AccessError> {
-    let bytes = read_bounded(path, MAX_FILE).map_err(AccessError::read(WHAT, path))?;
+    let bytes = fs::File::open(path)
+        .and_then(|file| text::read_bytes(file, MAX_FILE))
+        .map_err(AccessError::read(WHAT, path))?;
     let bytes = Zeroizing::new(bytes);
-    let secret = bytes.trim_ascii();
+    // The secret is text, or raw random bytes.
+    let decoded = text::decode(&bytes).map(|text| Zeroizing::new(text.into_owned()));
+    let secret = decoded
+        .as_ref()
+        .map_or(&bytes[..], |text| text.as_bytes())
+        .trim_ascii();
     if secret.len() < MIN_SECRET {
         return Err(AccessError::Key {
             path: path.to_owned(),

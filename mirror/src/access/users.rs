@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 
 use super::error::AccessError;
 use super::passwords::{self, MAX_PASSWORD, Passwords, check_name};
-use crate::changes::read_bounded;
 use crate::owner;
+use crate::settings_text;
 
 /// Rounds of a new password, as a power of two: about a tenth of a second.
 const NEW_COST: u32 = 10;
@@ -70,7 +70,7 @@ impl Users {
             .map_err(|error| failed()(error.into()))?;
         let text = self.text()?;
         self.parse(&text)?;
-        let is_theirs = |line: &str| line.split_once(':').is_some_and(|(n, _)| n == name);
+        let is_theirs = |line: &str| line.trim().split_once(':').is_some_and(|(n, _)| n == name);
         let was_there = text.lines().any(is_theirs);
         let mut lines: Vec<String> = Vec::new();
         for line in text.lines() {
@@ -94,8 +94,8 @@ impl Users {
     }
 
     fn text(&self) -> Result<String, AccessError> {
-        match read_bounded(&self.0, passwords::MAX_FILE) {
-            Ok(bytes) => Ok(String::from_utf8_lossy(&bytes).into_owned()),
+        match settings_text::read(&self.0, passwords::MAX_FILE) {
+            Ok(text) => Ok(text),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(String::new()),
             Err(error) => Err(AccessError::read(WHAT, &self.0)(error)),
         }
@@ -149,7 +149,7 @@ fn check_password(password: &str) -> Result<(), String> {
         ));
     }
     match password.chars().any(char::is_control) {
-        true => Err("the password holds control characters".to_owned()),
+        true => Err("the password contains a line break or another control character".to_owned()),
         false => Ok(()),
     }
 }

@@ -2,6 +2,7 @@
 //! `<host>/<path>`, as a classic chart repository. Archives are the charts' blobs, byte for
 //! byte; the index is made of their configs, which are their `Chart.yaml` as JSON.
 
+mod portable;
 mod view;
 
 use std::collections::HashMap;
@@ -19,7 +20,7 @@ use self::view::{View, below};
 use super::auth;
 use super::content::{Described, Freshness, blocking, opened_blob, respond_bytes, stands};
 use super::error::ApiError;
-use super::{Asking, Shared};
+use super::{Asking, Shared, sites};
 use crate::access::Action;
 use crate::route::decode;
 use crate::source::Source;
@@ -144,6 +145,7 @@ pub async fn answer(
     let (folder, file) = decoded.rsplit_once('/').ok_or_else(absent)?;
     let folder = mapped(folder).ok_or_else(absent)?;
     admit(shared, asking, names, &folder)?;
+    authorize_file(shared, asking, &format!("{folder}/{file}"))?;
     let view = shared.charts.view(&shared.source, names, &folder);
     let view = view.await?.ok_or_else(absent)?;
 
@@ -195,6 +197,22 @@ fn admit(
             let name = folder.as_str();
             Err(auth::refused(shared, asking, Action::Pull, name))
         }
+    }
+}
+
+/// Applies a rule that names one file of a chart repository, such as its `index.yaml`. Wildcards
+/// and defaults were already applied to the folder and its charts.
+fn authorize_file(shared: &Shared, asking: &Asking, path: &str) -> Result<(), ApiError> {
+    let Some(gate) = &shared.gate else {
+        return Ok(());
+    };
+    let path = sites::ruled(path);
+    let decision = gate.decides(&asking.who, Action::Pull, &path);
+    match decision.rule {
+        Some(rule) if !decision.allowed && !rule.path.ends_with('*') => {
+            Err(auth::refused(shared, asking, Action::Pull, &path))
+        }
+        _ => Ok(()),
     }
 }
 

@@ -1,9 +1,9 @@
 //! `/files/…`: the files that are neither charts nor images, by the names they were given.
 //!
-//! A file is an artifact in a repository whose name is made from its own (`core::file`), and
-//! its name leads there without a list. Whoever has the OCI tools only finds it there too, and
-//! who may not read that repository gets it neither there nor here.
+//! A file is an artifact in a repository whose name derives from its own (`core::file`). OCI
+//! tools can pull it from there, under the same access rules.
 
+use std::ops::Bound::{Included, Unbounded};
 use std::sync::Arc;
 
 use axum::response::Response;
@@ -11,7 +11,6 @@ use futures_util::{StreamExt as _, TryStreamExt as _};
 use http::header::{CONTENT_DISPOSITION, HeaderValue};
 use kubepkg_core::Digest;
 use kubepkg_core::file::{self, Carried, FileName};
-use kubepkg_core::location::mirror_repository;
 use kubepkg_core::name::{RepositoryName, Tag};
 use kubepkg_core::store::{Names, Repository};
 use serde_json::json;
@@ -46,9 +45,20 @@ pub async fn answer(
     let absent = || ApiError::no_page(asking.path());
     let decoded = decode(rest).ok_or_else(absent)?;
     let name: FileName = decoded.parse().map_err(|_| absent())?;
-    let repository = place(&name).ok_or_else(absent)?;
-    auth::demand(shared, asking, Action::Pull, repository.as_str())?;
-    let repository = names.repositories.get(&repository).ok_or_else(absent)?;
+    if let Some(gate) = &shared.gate
+        && !gate.decide_file(&asking.who, Action::Pull, &name).allowed
+    {
+        return Err(auth::refused(
+            shared,
+            asking,
+            Action::Pull,
+            &name.rule_path(),
+        ));
+    }
+    let repository = names
+        .repositories
+        .get(name.mirror_repository().as_str())
+        .ok_or_else(absent)?;
     let (manifest, size) = latest(repository).ok_or_else(absent)?;
     if !stands(&shared.source, &manifest).await? {
         return Err(absent());
@@ -81,11 +91,7 @@ pub async fn answer(
 }
 
 async fn list(shared: &Shared, asking: &Asking, names: &Names) -> Result<Response, ApiError> {
-    let prefix = format!("{}/", file::HOST);
-    let repositories = names.repositories.iter();
-    let mut manifests: Vec<(RepositoryName, Digest, u64)> = repositories
-        .skip_while(|(name, _)| name.as_str() < prefix.as_str())
-        .take_while(|(name, _)| name.as_str().starts_with(&prefix))
+    let mut manifests: Vec<(RepositoryName, Digest, u64)> = repositories(names)
         .filter(|(name, _)| auth::may_read(shared, asking, name))
         .filter_map(|(name, repository)| {
             let (digest, size) = latest(repository)?;
@@ -104,7 +110,7 @@ async fn list(shared: &Shared, asking: &Asking, names: &Names) -> Result<Respons
             }
             let carried = read(source, digest, size).await?;
             // what a push put into another file's place is not that file
-            Ok(carried.filter(|carried| place(&carried.name).as_ref() == Some(&name)))
+            Ok(carried.filter(|carried| carried.name.mirror_repository() == name.as_str()))
         });
     let read = futures_util::stream::iter(reading).buffer_unordered(AT_ONCE);
     let read: Vec<Option<Carried>> = read.try_collect::<Vec<_>>().await?;
@@ -124,9 +130,15 @@ async fn list(shared: &Shared, asking: &Asking, names: &Names) -> Result<Respons
     Ok(json_answer(asking, &json!({"files": files, "more": more})))
 }
 
-/// Where the file of this name lies.
-fn place(name: &FileName) -> Option<RepositoryName> {
-    mirror_repository(file::HOST, &name.repository()).ok()
+/// The repositories below [`file::HOST`].
+pub(super) fn repositories(
+    names: &Names,
+) -> impl Iterator<Item = (&RepositoryName, &Arc<Repository>)> {
+    let prefix = format!("{}/", file::HOST);
+    names
+        .repositories
+        .range::<str, _>((Included(prefix.as_str()), Unbounded))
+        .take_while(move |(name, _)| name.as_str().starts_with(&prefix))
 }
 
 /// The manifest under the tag of a file, and its size.
@@ -137,7 +149,7 @@ fn latest(repository: &Repository) -> Option<(Digest, u64)> {
     Some((digest, entry.size))
 }
 
-/// The file a manifest is; `None` when it is not here or none.
+/// Reads the manifest of a file; `None` if it is missing or describes something else.
 async fn read(
     source: &Arc<dyn Source>,
     manifest: Digest,
@@ -150,4 +162,13 @@ async fn read(
     Ok(read
         .and_then(Result::ok)
         .and_then(|bytes| file::carried(&bytes)))
+}
+
+/// The name in the manifest of a file; `None` if it cannot be read.
+pub(crate) async fn read_file_name(
+    source: &Arc<dyn Source>,
+    manifest: Digest,
+    size: u64,
+) -> Option<FileName> {
+    Some(read(source, manifest, size).await.ok()??.name)
 }

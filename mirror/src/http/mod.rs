@@ -16,6 +16,7 @@ mod condition;
 mod conditional;
 mod content;
 mod error;
+mod file_rules;
 mod files;
 mod forwarded;
 mod fresh;
@@ -75,6 +76,7 @@ use crate::wanted::{Miss, Wanted};
 
 pub(crate) use self::buffers::{Buffer, LARGE, Pool, SMALL};
 pub(crate) use self::condition::Condition;
+pub(crate) use self::files::read_file_name;
 pub use self::forwarded::Network;
 pub(crate) use self::handoff::{Handoff, Part, is_placeholder};
 pub(crate) use self::overview::Seen;
@@ -335,6 +337,7 @@ async fn identified(
             return error.into_response();
         }
     }
+    file_rules::load_names(shared, asking, &parsed).await;
     match parsed {
         Err(RouteError::Elsewhere) => beside(shared, asking, body).await,
         parsed => registry(shared, asking, parsed, body).await,

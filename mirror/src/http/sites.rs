@@ -11,6 +11,7 @@
 
 use axum::response::Response;
 use http::header::{HeaderName, HeaderValue};
+use kubepkg_core::carried;
 use kubepkg_core::location::{CanonicalUrl, host_element, mirror_repository, upstream_host};
 use kubepkg_core::store::{Names, SiteEntry};
 
@@ -34,6 +35,10 @@ pub async fn answer(
     let decoded = decode(rest).ok_or_else(absent)?;
     auth::demand(shared, asking, Action::Pull, &ruled(&decoded))?;
     let (folder, site, file) = find(names, &decoded).ok_or_else(absent)?;
+    // `carried.json` lists the packages of the index, so it is hidden together with the index.
+    if file == carried::FILE {
+        auth::demand(shared, asking, Action::Pull, &ruled_index(&site.url))?;
+    }
     let stored = &site.files[&file];
     let described = Described {
         digest: stored.digest,
@@ -62,7 +67,7 @@ pub(super) fn ruled_index(url: &CanonicalUrl) -> String {
 /// The path as rules name it, which is as the store would name what lies there: all of one
 /// spelling, so that no other one leads around a rule. An element of which that leaves nothing
 /// counts as not there.
-fn ruled(path: &str) -> String {
+pub(super) fn ruled(path: &str) -> String {
     let (host, below) = path.split_once('/').unwrap_or((path, ""));
     // a host may be given in its mirror form (`host_5000`)
     let upstream = host.parse().ok().and_then(|name| upstream_host(&name));

@@ -4,8 +4,7 @@ use std::path::Path;
 
 use super::error::TlsError;
 use super::facts::Facts;
-use super::files::certificates;
-use crate::changes::read_bounded;
+use super::files::{certificates, read_pem};
 
 /// Longest file of CA certificates that is handed out, in bytes.
 const MAX_CA: u64 = 64 * 1024;
@@ -35,10 +34,7 @@ impl Ca {
 
 /// The text of a file of certificates that is given to others.
 pub fn ca_pem(path: &Path) -> Result<String, TlsError> {
-    let bytes = read_bounded(path, MAX_CA).map_err(TlsError::read(WHAT, path))?;
-    let Ok(text) = String::from_utf8(bytes) else {
-        return Err(wrong(path, "this file is no PEM file"));
-    };
+    let text = read_pem(path, WHAT, MAX_CA)?;
     match () {
         () if text.contains("PRIVATE KEY") => Err(wrong(
             path,
@@ -47,7 +43,7 @@ pub fn ca_pem(path: &Path) -> Result<String, TlsError> {
         () if !text.contains("-----BEGIN CERTIFICATE-----") => {
             Err(wrong(path, "this file holds no certificate"))
         }
-        () => Ok(text),
+        () => Ok(text.to_string()),
     }
 }
 

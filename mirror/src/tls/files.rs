@@ -3,17 +3,19 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use kubepkg_core::text::trim_lines;
 use rustls::crypto::{CryptoProvider, aws_lc_rs};
 use rustls::pki_types::pem::{Error as PemError, PemObject as _};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
 use rustls::server::danger::ClientCertVerifier;
 use rustls::{RootCertStore, ServerConfig};
+use zeroize::Zeroizing;
 
 use super::ca::Ca;
 use super::error::TlsError;
 use super::facts::Facts;
-use crate::changes::read_bounded;
+use crate::settings_text;
 
 /// Longest file of certificates or keys, in bytes: a chain has a few thousand.
 const MAX_PEM: u64 = 1024 * 1024;
@@ -99,14 +101,31 @@ fn mismatch(files: &TlsFiles, error: &rustls::Error) -> TlsError {
     TlsError::content(&files.key, why, hint)
 }
 
+/// Reads a PEM file, however it was saved or pasted.
+pub(super) fn read_pem(
+    path: &Path,
+    what: &'static str,
+    limit: u64,
+) -> Result<Zeroizing<String>, TlsError> {
+    match settings_text::read(path, limit) {
+        Ok(text) => Ok(Zeroizing::new(trim_lines(&Zeroizing::new(text)))),
+        Err(error) if error.kind() == std::io::ErrorKind::InvalidData => Err(TlsError::content(
+            path,
+            "this file is binary, not PEM text",
+            "convert DER or PKCS#12 to PEM with openssl, or save the file as UTF-8",
+        )),
+        Err(error) => Err(TlsError::read(what, path)(error)),
+    }
+}
+
 /// The certificates of a PEM file, at least one.
 pub(super) fn certificates(
     path: &Path,
     what: &'static str,
 ) -> Result<Vec<CertificateDer<'static>>, TlsError> {
     let hint = "give a file with lines like -----BEGIN CERTIFICATE-----";
-    let bytes = read_bounded(path, MAX_PEM).map_err(TlsError::read(what, path))?;
-    let found: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&bytes).collect();
+    let pem = read_pem(path, what, MAX_PEM)?;
+    let found: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
     match found {
         Ok(found) if found.is_empty() => {
             Err(TlsError::content(path, "it holds no certificate", hint))
@@ -122,12 +141,9 @@ pub(super) fn certificates(
 
 fn private_key(path: &Path) -> Result<PrivateKeyDer<'static>, TlsError> {
     let what = "the private key of the mirror";
-    let bytes = read_bounded(path, MAX_PEM).map_err(TlsError::read(what, path))?;
-    let bytes = zeroize::Zeroizing::new(bytes);
-    PrivateKeyDer::from_pem_slice(&bytes).map_err(|error| {
-        let sealed = bytes
-            .windows(9)
-            .any(|part| part.eq_ignore_ascii_case(b"ENCRYPTED"));
+    let pem = read_pem(path, what, MAX_PEM)?;
+    PrivateKeyDer::from_pem_slice(pem.as_bytes()).map_err(|error| {
+        let sealed = pem.contains("ENCRYPTED");
         let (why, hint) = match error {
             PemError::NoItemsFound if sealed => (
                 "the key is under a passphrase, and nobody is there to give it".to_owned(),

@@ -20,8 +20,8 @@ use sha2::{Digest as _, Sha256};
 
 use super::error::TlsError;
 use super::facts::Facts;
+use super::files::read_pem;
 use super::files::{TlsFiles, certificates, load};
-use crate::changes::read_bounded;
 use crate::owner;
 
 /// Years a CA holds: longer than any site stays as it is.
@@ -249,8 +249,7 @@ impl Own {
 
     /// The first part of this kind of a PEM file.
     fn part(&self, path: &Path, label: &str) -> Result<String, TlsError> {
-        let bytes = read_bounded(path, 64 * 1024).map_err(TlsError::read("a PEM file", path))?;
-        let text = String::from_utf8_lossy(&bytes);
+        let text = read_pem(path, "a PEM file", 64 * 1024)?;
         let (begin, end) = (
             format!("-----BEGIN {label}-----"),
             format!("-----END {label}-----"),

@@ -13,6 +13,7 @@ use kubepkg_core::store::{ManifestEntry, Names, Repository, StoreError};
 use kubepkg_core::{Algorithm, Descriptor, Digest};
 use serde_json::{Map, Value, json};
 
+use super::portable;
 use crate::http::content::read_all;
 use crate::source::{Source, Standing};
 
@@ -188,7 +189,7 @@ fn list(mut charts: Vec<&Chart>) -> (Bytes, BTreeMap<String, Blob>) {
         versions.push(metadata.into());
     }
     let index = json!({"apiVersion": "v1", "entries": entries});
-    let index = Bytes::from(format!("{index:#}\n"));
+    let index = Bytes::from(portable::to_string(index));
     (index, files)
 }
 
