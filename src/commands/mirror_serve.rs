@@ -3,6 +3,7 @@
 mod checking;
 mod in_bucket;
 mod settings;
+mod values;
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -33,70 +34,73 @@ use crate::units::{count, local_time};
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror serve --store /srv/mirror --listen 127.0.0.1:5000",
-    after_long_help = "Serves what was imported: images, charts and index files under their \
-                       upstream names. Everyone who reaches the\naddress may read, unless rules \
-                       say otherwise. Users may push (`mirror user add` makes one), and everyone \
-                       with\n--anonymous-push. Imports into the same store are seen at once, \
-                       without a restart.\n\nIt speaks TLS with --tls-cert, or with a certificate \
-                       it makes for itself (--self-signed). Without, other machines are\nserved \
-                       only with --insecure-http, or through a proxy on this machine that speaks \
-                       TLS.\n\nEvery flag can stand in a file (--config): --min-free 5 is \
-                       minFree: 5 there. A flag comes first, then its variable, then\nthe file. \
-                       --check reads everything, says what would be done, and changes \
-                       nothing.\n\nWhere it may write the store, it also looks after it: it \
-                       collects what nothing needs any more, reads all content again\nand again \
-                       to find damage, drops uploads nobody continued for a day, and counts what \
-                       was asked for in vain.\n\nExample:\n  kubepkg mirror serve --store \
-                       /srv/mirror --listen 0.0.0.0:5000 --self-signed mirror.example.com"
+    after_long_help = "Serves images, charts and index files under their upstream names. Everyone \
+                       who reaches the address may read, unless access rules say otherwise. Users \
+                       may push; create one with `mirror user add`. Imports show up without a \
+                       restart.\n\n\
+                       To serve other machines, turn on TLS (--tls-cert or --self-signed), allow \
+                       plain HTTP (--insecure-http), or run a TLS proxy on this machine.\n\n\
+                       If the store is writable, the server also collects garbage, scrubs \
+                       content, drops uploads that were idle for a day, and records requests for \
+                       missing images.\n\n\
+                       A settings file (--config) names flags in camel case. A flag overrides its \
+                       variable, and a variable overrides the file:\n  \
+                       apiVersion: kubepkg.dev/v1\n  \
+                       kind: MirrorSettings\n  \
+                       store: /srv/mirror\n  \
+                       minFree: 5\n\n\
+                       In an access file (--access), the first matching rule decides:\n  \
+                       apiVersion: kubepkg.dev/v1\n  \
+                       kind: MirrorAccess\n  \
+                       rules:\n  \
+                       - {path: registry.example.com/team/**, pull: [users], push: [alice]}\n  \
+                       - {path: files.kubepkg.dev/secret/**, pull: [alice], push: []}\n\n\
+                       Example:\n  kubepkg mirror serve --store /srv/mirror --listen 0.0.0.0:5000 \
+                       --self-signed mirror.example.com"
 )]
 pub struct Arguments {
-    /// Settings in a file; see samples/mirror.yaml
+    /// Read settings from this YAML file; `--help` shows an example
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Read all settings and files, say what would be done, and serve nothing
+    /// Check all settings and files, report what a start would do, and exit
     #[arg(long)]
     pub check: bool,
-    /// The mirror's store, as `bundle import` made it: a folder on this host, or s3://BUCKET/PREFIX,
-    /// which several mirrors may serve (see docs/serving.md)
+    /// Serve the store in this folder or s3://BUCKET/PREFIX; several mirrors can share a bucket
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
-    /// With a store in a bucket: the folder on this host for uploads under way, users and the
-    /// certificate
+    /// Keep uploads, users and the certificate in this folder when the store is in a bucket
     #[arg(long, value_name = "DIR")]
     pub local: Option<PathBuf>,
-    /// Address and port to listen on; port 0 takes a free one and says which (repeatable)
-    #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:5000")]
+    /// Listen on this IP address and port; port 0 picks a free one (repeatable)
+    #[arg(long, value_name = "ADDRESS:PORT", default_value = "127.0.0.1:5000", value_parser = values::listen_address)]
     pub listen: Vec<SocketAddr>,
-    /// Name (with port) that clients know this mirror by, besides the one they ask it under
-    /// (repeatable)
+    /// Treat this host name (with port) as another name of this mirror (repeatable)
     #[arg(long, value_name = "HOST")]
     pub own_name: Vec<String>,
-    /// Address clients use where it is not the one they ask for, as behind a proxy that speaks TLS
-    #[arg(long, value_name = "URL", value_parser = external_url)]
+    /// Send clients to this URL, for example that of a TLS proxy
+    #[arg(long, value_name = "URL", value_parser = values::external_url)]
     pub external_url: Option<String>,
-    /// Serve plain HTTP to other machines too: who stands between can change what tags mean
+    /// Serve plain HTTP to other machines; anyone on the network can then alter what tags point to
     #[arg(long)]
     pub insecure_http: bool,
     /// Let everyone who reaches the address push, delete and move tags, without a login
     #[arg(long)]
     pub anonymous_push: bool,
-    /// Serve a store that is not to be changed: nobody pushes, nothing is collected, and /readyz
-    /// does not ask whether it could be written
+    /// Never change the store: no pushes, no garbage collection, and no write test in /readyz
     #[arg(long)]
     pub read_only: bool,
-    /// Begin with a new store where there is none, in an empty or missing folder; do not leave this
-    /// in a unit file: the folder of an unmounted disk is empty too
+    /// Create a store in an empty or missing folder; keep this out of unit files, because the mount
+    /// point of a missing disk is empty too
     #[arg(long)]
     pub new_store: bool,
     /// Mount a blob only from the repository the client names, not from any that has it
     #[arg(long)]
     pub no_anonymous_mount: bool,
-    /// Accept a pushed index of which some manifests are not here
+    /// Accept a pushed index even if some of its manifests are missing
     #[arg(long)]
     pub sparse_indexes: bool,
-    /// Share of the disk that stays free: below it pushes are refused, and the oldest partial
-    /// uploads go
-    #[arg(long, value_name = "PERCENT", default_value = "1", value_parser = clap::value_parser!(u32).range(0..=99))]
+    /// Keep this share of the disk free by dropping the oldest partial uploads and refusing pushes
+    #[arg(long, value_name = "PERCENT", default_value = "1", value_parser = values::percent)]
     pub min_free: u32,
     /// TLS.
     #[command(flatten)]
@@ -353,9 +357,4 @@ fn cannot_listen(address: SocketAddr, error: std::io::Error) -> CommandError {
         .at(address)
         .hint(hint)
         .because(error)
-}
-
-fn external_url(text: &str) -> Result<String, String> {
-    let checked = kubepkg_node_config::Mirror::new(text).map_err(|error| error.to_string())?;
-    Ok(checked.base().to_owned())
 }

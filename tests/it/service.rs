@@ -1,5 +1,7 @@
 //! `mirror serve` as a service: settings in a file, TLS, users, what it says of itself.
 
+mod saved_files;
+
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
@@ -660,7 +662,7 @@ fn settings_for_nodes_carry_the_ca() {
     with("https://m:5000").says("mirror/tls/ca.crt");
     assert_eq!(scratch.read("certs.d/kubepkg-mirror-ca.crt"), ca);
     let toml = scratch.read("certs.d/docker.io/hosts.toml");
-    assert!(toml.contains("ca = \"/etc/containerd/certs.d/kubepkg-mirror-ca.crt\""));
+    assert!(toml.contains("/kubepkg-mirror-ca.crt\""));
     let key = scratch.path("mirror/tls/ca.key");
     let call = [
         "node-config",

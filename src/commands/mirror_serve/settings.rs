@@ -17,25 +17,25 @@ use crate::units::parse_duration;
 
 const TLS: &str = "TLS";
 const LOGINS: &str = "Logins";
-const BOUNDS: &str = "Bounds";
+const BOUNDS: &str = "Limits";
 
 /// Flags on TLS.
 #[derive(Clone, Debug, clap::Args)]
 pub struct TlsFlags {
-    /// Certificate of the mirror in PEM, with those between it and its CA behind it
+    /// Use this PEM certificate, followed by its intermediate certificates
     #[arg(help_heading = TLS, long, value_name = "FILE")]
     pub tls_cert: Option<PathBuf>,
-    /// Its private key in PEM, without passphrase; by default in the same file
+    /// Use this unencrypted PEM private key; by default it is in the certificate's file
     #[arg(help_heading = TLS, long, value_name = "FILE")]
     pub tls_key: Option<PathBuf>,
-    /// Certificate of the CA that vouches for it: handed out with the settings for nodes
+    /// Give this CA certificate to nodes with their settings
     #[arg(help_heading = TLS, long, value_name = "FILE")]
     pub tls_ca: Option<PathBuf>,
-    /// Make a certificate for this name or address, and the CA for it, and keep them in the store
+    /// Create a CA and a certificate for this name or address, and keep them in the store
     /// (repeatable)
     #[arg(help_heading = TLS, long, value_name = "HOST")]
     pub self_signed: Vec<String>,
-    /// Serve only clients that show a certificate of a CA in this file
+    /// Require a client certificate signed by a CA in this file
     #[arg(help_heading = TLS, long, value_name = "FILE")]
     pub client_ca: Option<PathBuf>,
 }
@@ -43,26 +43,26 @@ pub struct TlsFlags {
 /// Flags on logins.
 #[derive(Clone, Debug, clap::Args)]
 pub struct LoginFlags {
-    /// Users and bcrypt hashes of their passwords, as `htpasswd -B` writes them; by default the
-    /// file `users` in the store, which `mirror user add` makes
+    /// Read users from this `htpasswd -B` file; by default `users` in the store, which `mirror user
+    /// add` writes
     #[arg(help_heading = LOGINS, long, value_name = "FILE")]
     pub htpasswd: Option<PathBuf>,
-    /// Rules: who may pull, push and delete where (YAML, see docs/serving.md)
+    /// Read access rules from this YAML file; `--help` shows an example
     #[arg(help_heading = LOGINS, long, value_name = "FILE")]
     pub access: Option<PathBuf>,
-    /// Wrong logins for one name from one address in a minute before they have to wait, ten times
-    /// as many for all names; 0 for any number
+    /// Allow this many failed logins a minute for one user and address, and ten times as many for
+    /// one address; 0 for no limit
     #[arg(help_heading = LOGINS, long, value_name = "N", default_value_t = PER_MINUTE)]
     pub login_failures: u32,
-    /// Secret that tokens are signed with, at least 32 characters: the same for all mirrors behind
-    /// one address; by default the file `token-key` in the store, which is made
+    /// Sign tokens with the secret in this file (at least 32 characters, the same for all mirrors
+    /// behind one address); by default `token-key` in the store
     #[arg(help_heading = LOGINS, long, value_name = "FILE")]
     pub token_key_file: Option<PathBuf>,
-    /// Proxy (its address, or a network of proxies alone) whose X-Forwarded-For and X-Forwarded-Proto count
+    /// Trust X-Forwarded-For and X-Forwarded-Proto from this proxy or network of proxies
     /// (repeatable)
     #[arg(help_heading = LOGINS, long, value_name = "ADDRESS[/BITS]")]
     pub trusted_proxy: Vec<Network>,
-    /// How often files with certificates, users and rules are looked at for changes
+    /// Check certificates, users and rules for changes at this interval
     #[arg(help_heading = LOGINS, long, value_name = "TIME", default_value = "5s", value_parser = parse_duration)]
     pub reload_every: Duration,
 }
@@ -70,19 +70,19 @@ pub struct LoginFlags {
 /// Flags on what connections may take up.
 #[derive(Clone, Debug, clap::Args)]
 pub struct BoundFlags {
-    /// How long a connection may pass without moving a byte
+    /// Close a connection that transfers nothing for this long
     #[arg(help_heading = BOUNDS, long, value_name = "TIME", default_value = "5m", value_parser = parse_duration)]
     pub idle_timeout: Duration,
-    /// How long a client may take to send the head of a request
+    /// Wait this long for the headers of a request
     #[arg(help_heading = BOUNDS, long, value_name = "TIME", default_value = "30s", value_parser = parse_duration)]
     pub header_timeout: Duration,
-    /// How long a client may take to agree on TLS
+    /// Wait this long for the TLS handshake
     #[arg(help_heading = BOUNDS, long, value_name = "TIME", default_value = "10s", value_parser = parse_duration)]
     pub handshake_timeout: Duration,
-    /// Connections at once; more are answered 503, or with TLS closed
+    /// Limit open connections; further ones get 503, or are closed under TLS
     #[arg(help_heading = BOUNDS, long, value_name = "N", default_value_t = 4096, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub max_connections: u32,
-    /// When it is stopped: how long running pulls and pushes may take to end
+    /// Wait this long for running pulls and pushes at shutdown
     #[arg(help_heading = BOUNDS, long, value_name = "TIME", default_value = "18s", value_parser = parse_duration)]
     pub stop_within: Duration,
 }
