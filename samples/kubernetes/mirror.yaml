@@ -19,7 +19,7 @@
 #   kubectl -n kubepkg-mirror exec -it deployment/kubepkg-mirror -- kubepkg mirror user add alice --store /data/store
 #
 # It starts with an empty store; import.yaml fills it. Nodes get their settings, the CA among them, from
-# https://10.0.0.5:30500/node-config/containerd (docs/serving.md says how the CA is checked).
+# https://10.0.0.5:30500/node-config/containerd (docs/tls.md says how the CA is checked).
 #
 # There is no PodDisruptionBudget: one replica that must not be evicted would hold up every drain.
 # A second replica is not possible with a store in a folder; with one in a bucket it is.
