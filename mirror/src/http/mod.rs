@@ -390,8 +390,9 @@ async fn registry(
             if let Err(error) = &answered
                 && error.status == StatusCode::NOT_FOUND
                 && let Some(miss) = Miss::of(&place, own, &ask)
+                && let Ok(names) = names(shared, Age::Known).await
             {
-                shared.wanted.miss(miss, asking.way.client);
+                shared.wanted.record(miss, &names, asking.way.client);
             }
             answered
         }

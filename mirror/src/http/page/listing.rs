@@ -7,7 +7,6 @@ use kubepkg_core::store::{ManifestEntry, Names, Origin, Repository, TagEntry};
 use kubepkg_core::version::Version;
 
 use super::command::What;
-use crate::wanted::is_signature_tag;
 
 /// Repositories on one page.
 pub(super) const ROWS: usize = 50;
@@ -166,7 +165,7 @@ impl<'n> Row<'n> {
         wanted: impl Fn(&Tag, &TagEntry) -> bool,
     ) -> Row<'n> {
         // signatures belong to their images, and would stand before them
-        let shown = |tag: &Tag| !is_signature_tag(tag.as_str());
+        let shown = |tag: &Tag| !repository.is_attachment_tag(tag);
         let tags = repository.tags.iter().rev();
         let mut tags: Vec<_> = tags
             .filter(|(tag, entry)| shown(tag) && wanted(tag, entry))
@@ -287,6 +286,23 @@ mod tests {
             ["docker.io/library/web 1.9.0"]
         );
         assert!(found(&names, "absent").is_empty() && found(&names, ":").len() == 2);
+    }
+
+    #[test]
+    fn an_image_tagged_with_its_own_digest_is_listed() {
+        let mut names = Names::default();
+        let digest = put(&mut names, "a.example/web", "1", None);
+        let tag = format!("sha256-{}", digest.hex());
+        let change = Change::Tag {
+            repository: "a.example/web".parse().unwrap(),
+            tag: tag.parse().unwrap(),
+            new: Some(TagEntry {
+                digest,
+                origin: None,
+            }),
+        };
+        names.repeat([&change], 2);
+        assert_eq!(found(&names, "sha256-"), [format!("a.example/web {tag}")]);
     }
 
     #[test]
