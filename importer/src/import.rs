@@ -27,6 +27,7 @@ use crate::check::{check, judged};
 use crate::fill::{fill, need, put};
 use crate::judge::{AcceptedIndex, root_number};
 use crate::plan::{Now, plan, receipt};
+use crate::restate::{needs_record, restated};
 use crate::upstream::upstreams;
 use crate::{Checked, ImportError, Trusted};
 
@@ -132,12 +133,15 @@ async fn finish<S: Store>(
             warnings,
             trusted.as_of,
         );
-        if plan.changes.is_empty() {
+        let changed = !plan.changes.is_empty();
+        if !changed && !needs_record(store, ready.expected, bundle.head(), &receipt).await? {
             return Ok(Imported {
                 commit: None,
                 receipt,
             });
         }
+        let held = restated(&ready.checked.placements, &now.names, &plan.changes);
+        plan.changes.extend(held);
         put(store, &plan.files).await?;
         let batch = Batch {
             at: options.now,
@@ -157,7 +161,7 @@ async fn finish<S: Store>(
         match committed.await? {
             Committed::Done(number) => {
                 return Ok(Imported {
-                    commit: Some(number),
+                    commit: changed.then_some(number),
                     receipt,
                 });
             }

@@ -17,6 +17,7 @@ mod judge;
 mod listed;
 mod plan;
 mod reset;
+mod restate;
 mod subjects;
 mod tags;
 mod upstream;

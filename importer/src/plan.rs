@@ -346,6 +346,8 @@ pub fn receipt(
 ) -> Receipt {
     let head = bundle.head();
     let count = |name: &str, n: usize| (name.to_owned(), n as u64);
+    let manifests = checked.placements.iter().map(|place| place.manifests.len());
+    let unpinned = (head.images.iter()).filter(|image| !image.pinned && !image.is_unpackaged());
     Receipt {
         bundle: bundle.id().to_string(),
         size: bundle.layout().len(),
@@ -365,6 +367,8 @@ pub fn receipt(
             count("trees", head.trees.len()),
             count("images", head.images.len()),
             count("referrers", head.referrers.len()),
+            count(Receipt::MANIFESTS, manifests.sum()),
+            count(Receipt::UNPINNED, unpinned.count()),
             count("blobs", head.blobs.len()),
         ]),
         new_bytes,
