@@ -248,7 +248,7 @@ fn may(arguments: &May, printer: &Printer) -> anyhow::Result<()> {
     }
 }
 
-/// Line ends around the password are not part of it. Spaces are.
+/// Blank lines and the line end are not part of the password. Spaces on its line are.
 fn from_file(path: &Path) -> Result<Zeroizing<String>, CommandError> {
     let failed = |error| CommandError::io("cannot read the password", error).at(path.display());
     let read = match path.as_os_str() == "-" {
@@ -256,7 +256,11 @@ fn from_file(path: &Path) -> Result<Zeroizing<String>, CommandError> {
         false => text::read_file(path, MAX_FILE),
     };
     let text = Zeroizing::new(read.map_err(failed)?);
-    Ok(Zeroizing::new(text.trim_matches('\n').to_owned()))
+    let lines: Vec<&str> = text
+        .lines()
+        .filter(|line| !line.trim().is_empty())
+        .collect();
+    Ok(Zeroizing::new(lines.join("\n")))
 }
 
 fn ask(name: &str) -> Result<Zeroizing<String>, CommandError> {

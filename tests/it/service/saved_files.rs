@@ -36,7 +36,7 @@ fn users_passwords_and_rules_work_in_every_encoding() {
     let scratch = Scratch::new();
     for (user, password) in [
         ("alice", notepad("long enough\n")),
-        ("bob", powershell("long enough\n\n")),
+        ("bob", powershell("long enough\n \n")),
     ] {
         scratch.write("pw", password);
         scratch

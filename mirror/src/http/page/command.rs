@@ -91,7 +91,7 @@ impl Address {
     pub(super) fn helm_repo_add(&self, folder: &str) -> String {
         let ca = match self.ca {
             // Helm stores the path as given and uses it later, from any folder.
-            Some(_) => format!(" --ca-file $PWD/{CA_FILE}"),
+            Some(_) => format!(" --ca-file \"$PWD/{CA_FILE}\""),
             None => String::new(),
         };
         let name = folder.replace('/', "-");
