@@ -15,6 +15,7 @@ s3_start() { # [VOLUMES]: of 64 MB
     daemon s3 seaweedfs -logtostderr=true server -dir=s3 -ip=127.0.0.1 -ip.bind=127.0.0.1 -master.port=19333 \
         -volume.port=18080 -filer.port=18888 -s3.port=8333 -master.volumeSizeLimitMB=64 \
         -volume.max="${1:-30}" -filer -s3 -s3.config=s3.json -s3.port.iceberg=0
+    echo $! >s3.pid
     await s3 signed -o /dev/null "http://$s3/"
     await s3 signed -X PUT -o /dev/null "http://$s3/mirror"
     # it answers before it can keep anything

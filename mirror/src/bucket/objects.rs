@@ -19,7 +19,7 @@ use object_store::{
 use tokio::runtime::{Builder, Handle, Runtime};
 use tokio::sync::mpsc;
 
-use super::said::{is_no_bucket, said};
+use super::said::{is_conflict, is_no_bucket, said};
 
 /// Threads at most that talk to the server: they wait, encrypt and copy.
 const THREADS: usize = 4;
@@ -45,6 +45,10 @@ fn patience(bytes: usize) -> Duration {
 
 /// Bytes in a second of a part on a slow line.
 const SLOW: u64 = 32 * 1024;
+
+/// Pauses in milliseconds before a create that got 409 is retried. The competing write usually
+/// ends within one round trip.
+const CONFLICT_PAUSES: [u64; 7] = [10, 25, 50, 100, 250, 500, 1000];
 
 /// A bucket, or the part of one below a prefix. Clones are the same bucket.
 #[derive(Clone)]
@@ -342,14 +346,9 @@ impl Bucket {
     ) -> Result<bool, (Doubt, StoreError)> {
         let store = Arc::clone(self.writer(bytes.len()));
         let path = Path::from(key);
-        let put = self.spawn(async move {
-            let options = PutOptions::from(PutMode::Create);
-            let payload = PutPayload::from_bytes(bytes);
-            store.put_opts(&path, payload, options).await
-        });
+        let put = self.spawn(async move { create_if_absent(&*store, &path, bytes).await });
         match put.await {
-            Ok(Ok(_)) => Ok(true),
-            Ok(Err(Error::AlreadyExists { .. } | Error::Precondition { .. })) => Ok(false),
+            Ok(Ok(created)) => Ok(created),
             Ok(Err(Error::NotFound { .. })) => Err((Doubt::Refused, self.no_bucket("write", key))),
             Ok(Err(error)) => {
                 let doubt = match error {
@@ -477,6 +476,40 @@ impl Bucket {
             place: self.place_of(key),
             hint: Some("is there such a bucket? Make it first; nothing is made here but objects"),
             source: "the server knows no such bucket".into(),
+        }
+    }
+}
+
+/// Creates an object. Returns `false` if it exists.
+///
+/// Status 412 means that it exists. Status 409 only means that another write of the key was in
+/// progress, and that write may have failed too.
+async fn create_if_absent(
+    store: &dyn ObjectStore,
+    path: &Path,
+    bytes: Bytes,
+) -> object_store::Result<bool> {
+    let mut pauses = CONFLICT_PAUSES.into_iter();
+    loop {
+        let options = PutOptions::from(PutMode::Create);
+        let payload = PutPayload::from_bytes(bytes.clone());
+        let source = match store.put_opts(path, payload, options).await {
+            Ok(_) => return Ok(true),
+            Err(Error::AlreadyExists { source, .. }) if is_conflict(&*source) => source,
+            Err(Error::AlreadyExists { .. } | Error::Precondition { .. }) => return Ok(false),
+            Err(error) => return Err(error),
+        };
+        if store.head(path).await.is_ok() {
+            return Ok(false);
+        }
+        match pauses.next() {
+            Some(pause) => tokio::time::sleep(Duration::from_millis(pause)).await,
+            None => {
+                return Err(Error::Generic {
+                    store: "S3",
+                    source,
+                });
+            }
         }
     }
 }

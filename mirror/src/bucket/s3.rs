@@ -112,6 +112,8 @@ impl S3 {
                 .with_connect_timeout(CONNECT);
             let mut builder = AmazonS3Builder::new()
                 .with_client_options(options)
+                // objects are deleted one at a time, and some servers lack `DeleteObjects`
+                .with_disable_bulk_delete(true)
                 .with_retry(RetryConfig {
                     backoff: BackoffConfig::default(),
                     max_retries: 5,
@@ -132,6 +134,9 @@ impl S3 {
         Bucket::with_patient(store, patient, place)
     }
 }
+
+#[cfg(test)]
+mod server_tests;
 
 #[cfg(test)]
 mod tests {

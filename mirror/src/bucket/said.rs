@@ -41,6 +41,14 @@ pub(super) fn is_no_bucket(error: &dyn Error) -> bool {
     code(&error.to_string()) == Some(NO_BUCKET)
 }
 
+/// Whether the server answered 409. `object_store` reports 409 and 412 as the same error, and
+/// only its text has the status.
+pub(super) fn is_conflict(error: &dyn Error) -> bool {
+    let text = error.to_string();
+    text.split_once(STATUS)
+        .is_some_and(|(_, status)| status.starts_with("409"))
+}
+
 fn without_body(text: &str) -> String {
     let mut end = text.find('<').unwrap_or(text.len());
     if let Some((before, behind)) = text.split_once(STATUS) {

@@ -1004,6 +1004,22 @@ async fn a_collection_says_again_and_again_that_it_goes_on() {
 }
 
 #[tokio::test]
+async fn the_claim_of_a_killed_collector_expires() {
+    let store = open(&Bucket::in_memory().unwrap()).await;
+    let began = Time::now().plus(-2 * super::claim::ALONE);
+    let state = store.log.known();
+    let mut entry = store.log.empty(&state, Cause::Collect, began).unwrap();
+    entry.collector = Some(Collector {
+        by: "killed".to_owned(),
+        until: began.plus(super::claim::ALONE),
+        gave_up: false,
+    });
+    store.log.append(&state, entry).await.unwrap();
+    let collected = store.collect(Collecting::new(Time::now())).await;
+    assert!(collected.unwrap().is_some());
+}
+
+#[tokio::test]
 async fn a_clock_far_ahead_stops_no_collection() {
     let bucket = Bucket::in_memory().unwrap();
     let (one, two) = (open(&bucket).await, open(&bucket).await);
