@@ -1,8 +1,10 @@
-//! `mirror prune`: take away what only old imports brought.
+//! `mirror prune`: remove what only old imports named, or chosen package versions.
 
 use std::path::PathBuf;
 
-use kubepkg_mirror::manage::{Fate, Pruning, Stays, Weight, prune, prune_in_bucket, prune_plan};
+use kubepkg_core::name::PackageName;
+use kubepkg_core::version::Version;
+use kubepkg_mirror::manage::{Fate, PruneRequest, Pruning, Retained, Stays, Weight};
 use kubepkg_mirror::store::OpenMode;
 use serde_json::{Value, json};
 
@@ -18,35 +20,37 @@ use crate::units::{count, local_time, size};
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror prune --store /srv/mirror --keep-imports 3 --dry-run",
-    after_long_help = "Imports only add. This takes away what the last N of them do not name: \
-                       packages that none of their receipts lists, with their tags, images, \
-                       charts and signatures. A package that an older import brought and one of \
-                       the last N carried again stays. An import that changed nothing left no \
-                       receipt and does not count. Tags that were pushed, or set with `kubepkg \
-                       mirror tag`, always stay, with all they lead to: such a tag is how \
-                       something is pinned for good. Images that were pushed by digest and have \
-                       no tag go. Signatures and other attachments stay or go with what they are \
-                       about.\n\nIndexes, roots and trust are not touched; carried.json, the list \
-                       of what is here, is brought in line in the same commit. Clients are told at \
-                       once that the rest is not here. The bytes stay until they are collected \
-                       (kubepkg mirror gc), in no less than its grace; until then importing an \
-                       old bundle again finds them. Works on a full disk, and beside a running \
-                       server. With --dry-run it shows for everything why it stays, or what it \
-                       weighs: \"own\" is what is freed with it alone, \"shared\" what others need \
-                       too. A second run finds nothing to do.\n\nExample:\n  kubepkg mirror prune \
-                       --store /srv/mirror --keep-imports 3 --yes"
+    after_long_help = "Remove the packages, images, charts and files that the newest N \
+                       imports do not name. An import that changed nothing protects what it \
+                       names, but does not count towards N.\n\n\
+                       The newest version of each package stays, with its content and the \
+                       versions it requires. Use --package to remove such a version. Tags \
+                       that were pushed or set with `kubepkg mirror tag` always stay. With \
+                       --keep-imports, images that were pushed without a tag are removed. \
+                       Signatures and other referrers follow their subject.\n\n\
+                       Clients get 404 at once; `kubepkg mirror gc` frees the bytes later. \
+                       Indexes, roots and trust records do not change. The command works on a \
+                       full disk and while the store is served.\n\n\
+                       --dry-run shows why each item stays, or its size: \"own\" is freed \
+                       with the item alone, \"shared\" is also used by others.\n\n\
+                       Example:\n  kubepkg mirror prune \
+                       --store /srv/mirror --keep-imports 3 --yes\n  \
+                       kubepkg mirror prune --store /srv/mirror --package web@1.0.0 --yes"
 )]
 pub struct Arguments {
     /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
-    /// Keep what the last N imports named
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
-    pub keep_imports: u32,
-    /// Only show what would stay and go
+    /// Keep what the newest N imports name
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), required_unless_present = "package")]
+    pub keep_imports: Option<u32>,
+    /// Remove this package version, even if it is the newest; repeatable
+    #[arg(long, value_name = "NAME@VERSION", value_parser = parse_package)]
+    pub package: Vec<(PackageName, String)>,
+    /// Show what would stay and go, and change nothing
     #[arg(long)]
     pub dry_run: bool,
-    /// Do it: without this and without --dry-run nothing is done
+    /// Confirm the removal
     #[arg(short = 'y', long)]
     pub yes: bool,
     /// Form of the answer.
@@ -54,14 +58,29 @@ pub struct Arguments {
     pub reporting: Reporting,
 }
 
+fn parse_package(text: &str) -> Result<(PackageName, String), String> {
+    let (name, version) = text
+        .split_once('@')
+        .filter(|(_, version)| Version::parse_published(version).is_ok())
+        .ok_or("write a package and an exact version, such as web@1.0.0")?;
+    let name = name.parse::<PackageName>().map_err(|e| e.to_string())?;
+    Ok((name, version.to_owned()))
+}
+
 /// Prunes.
 pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     if !arguments.dry_run && !arguments.yes {
-        return Err(CommandError::usage("prune takes names away for good")
-            .hint("look at what would go with --dry-run, then say --yes")
+        return Err(CommandError::usage("prune removes content permanently")
+            .hint("preview it with --dry-run, then confirm with --yes")
             .into());
     }
-    let imports = usize::try_from(arguments.keep_imports)?;
+    let mut request = PruneRequest::default();
+    if let Some(imports) = arguments.keep_imports {
+        request = request.keep_imports(usize::try_from(imports)?);
+    }
+    for (name, version) in &arguments.package {
+        request = request.remove_package(name.clone(), version);
+    }
     let again = "run the same command again: it finishes, or finds nothing";
     let (commit, pruning) = interrupt::run(printer, again, async {
         let mode = match arguments.dry_run {
@@ -69,15 +88,11 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
             false => OpenMode::OpenOrCreate,
         };
         Ok(match SomeStore::open(&arguments.store, mode).await? {
-            SomeStore::Folder(store) if arguments.dry_run => {
-                (None, prune_plan(&store, imports).await?)
-            }
-            SomeStore::Folder(store) => prune(&store, imports).await?,
-            SomeStore::Bucket(store) if arguments.dry_run => {
-                (None, prune_plan(&store, imports).await?)
-            }
+            SomeStore::Folder(store) if arguments.dry_run => (None, request.plan(&store).await?),
+            SomeStore::Folder(store) => request.run(&store).await?,
+            SomeStore::Bucket(store) if arguments.dry_run => (None, request.plan(&store).await?),
             SomeStore::Bucket(store) => {
-                let pruned = prune_in_bucket(&store, imports).await;
+                let pruned = request.run_in_bucket(&store).await;
                 store.settle().await;
                 pruned?
             }
@@ -86,6 +101,13 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     match arguments.reporting.output {
         Format::Json => printer.answer_json(&as_json(&pruning, commit))?,
         Format::Table => printer.answer(&told(&pruning, arguments.dry_run))?,
+    }
+    if let Some(number) = pruning.incomplete_record {
+        printer.warn(&format!(
+            "commit {number} does not record everything its bundles named (an older kubepkg or \
+             `mirror copy --from` wrote it), so --keep-imports removes nothing until newer imports \
+             replace it; until then use --package or `kubepkg mirror rm`"
+        ));
     }
     match commit {
         _ if arguments.dry_run => printer.say("nothing was changed (--dry-run)"),
@@ -105,6 +127,10 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
 fn why(stays: &Stays) -> String {
     match stays {
         Stays::Pushed => "was pushed or set here".to_owned(),
+        Stays::Named { import: 0 } | Stays::Brought { import: 0 } => {
+            "was not selected for removal".to_owned()
+        }
+        Stays::Package { release, import: 0 } => release.clone(),
         Stays::Named { import } => format!("import {import} names it"),
         Stays::Package { release, import } => format!("{release}, named by import {import}"),
         Stays::Brought { import } => format!("import {import} brought it"),
@@ -139,6 +165,11 @@ fn told(pruning: &Pruning, all: bool) -> String {
     }
     for package in pruning.packages.iter().filter(|p| shown(&p.fate)) {
         let (becomes, why) = fate(&package.fate);
+        let why = match pruning.retained.get(&package.release) {
+            Some(Retained::Newest) => "newest version here (--package removes it)".to_owned(),
+            Some(Retained::RequiredBy(other)) => format!("{other} requires it"),
+            _ => why,
+        };
         lines.push(format!("package  {}  {becomes}  {why}", package.release));
     }
     for name in pruning.names.iter().filter(|n| shown(&n.fate)) {
@@ -176,7 +207,10 @@ fn fate_json(fate: &Fate, mut value: Value) -> Value {
 }
 
 fn reason(stays: &Stays) -> Value {
-    let of = |kind, import: Option<u64>, package: Option<&str>, digest: Option<String>| json!({"kind": kind, "import": import, "package": package, "digest": digest});
+    let of = |kind, import: Option<u64>, package: Option<&str>, digest: Option<String>| {
+        let import = import.filter(|number| *number > 0);
+        json!({"kind": kind, "import": import, "package": package, "digest": digest})
+    };
     match stays {
         Stays::Pushed => of("pushed", None, None, None),
         Stays::Named { import } => of("named", Some(*import), None, None),
@@ -201,7 +235,16 @@ fn as_json(pruning: &Pruning, commit: Option<u64>) -> Value {
             "build": release.build,
             "digest": release.digest,
         });
-        fate_json(&package.fate, named)
+        let mut value = fate_json(&package.fate, named);
+        match pruning.retained.get(release) {
+            Some(Retained::Newest) => value["reason"]["kind"] = json!("newest"),
+            Some(Retained::RequiredBy(other)) => {
+                value["reason"]["kind"] = json!("required");
+                value["reason"]["package"] = json!(other.to_string());
+            }
+            _ => {}
+        }
+        value
     });
     let names = pruning.names.iter().map(|name| {
         let named = json!({
@@ -214,6 +257,7 @@ fn as_json(pruning: &Pruning, commit: Option<u64>) -> Value {
     let totals = &pruning.totals;
     json!({
         "commit": commit,
+        "incompleteRecord": pruning.incomplete_record,
         "imports": imports.collect::<Vec<_>>(),
         "packages": packages.collect::<Vec<_>>(),
         "images": names.collect::<Vec<_>>(),

@@ -4,6 +4,7 @@ use kubepkg_test_support::image::{cosign_signature, cosign_tag};
 use kubepkg_test_support::{Chart, Image, ImageBuilder, Package};
 
 use crate::command::{Run, Scratch};
+use crate::maker::Maker;
 use crate::publisher::{Publisher, hours_ago};
 use crate::served::{Mirror, get};
 
@@ -113,7 +114,7 @@ fn what_only_old_imports_named_goes_and_the_rest_is_whole() {
     let before = (index("index.yaml"), index("index.yaml.sig"));
 
     prune(scratch, &[]).fails(2, "--dry-run");
-    let plan = prune(scratch, &["--dry-run"]).ok();
+    let plan = prune(scratch, &["--dry-run", "--package", "old@1.0.0"]).ok();
     for line in [
         "package  web 1.0.0  goes  own ",
         "package  tool 1.0.0  stays  import 3 names it",
@@ -128,7 +129,9 @@ fn what_only_old_imports_named_goes_and_the_rest_is_whole() {
     }
     assert_eq!(status(&web, "1.0"), 200);
 
-    prune(scratch, &["--yes"]).ok().says("kubepkg mirror gc");
+    prune(scratch, &["--yes", "--package", "old@1.0.0"])
+        .ok()
+        .says("kubepkg mirror gc");
     for (name, tag, expected) in [
         (&web, "1.0", 404),
         (&web, &site.web[0].digest().to_string(), 404),
@@ -160,4 +163,107 @@ fn what_only_old_imports_named_goes_and_the_rest_is_whole() {
         ["tool 1.0.0", "web 1.0.0", "web 3.0.0"]
     );
     mirror(scratch, "check", &[]).ok();
+}
+
+/// Whether the store `m` has `reference` of the publisher's registry.
+fn has(publisher: &Publisher, reference: &str) -> bool {
+    let reference = format!("{}/{reference}", publisher.upstream.host());
+    let stat = mirror(&publisher.scratch, "stat", &[&reference]);
+    stat.stdout.contains("sha256:")
+}
+
+/// A package with one image, `name:version`.
+fn package(publisher: &Publisher, name: &str, version: &str, seed: u64) -> Package {
+    let image = publisher.image(name, version, &ImageBuilder::new(seed).build());
+    Package::new(name, version).image(&image)
+}
+
+#[test]
+fn the_newest_version_stays_with_its_content_and_requirements() {
+    let publisher = Publisher::new();
+    publisher.publish(&[
+        package(&publisher, "app", "1.9.0", 1),
+        package(&publisher, "app", "1.10.0", 2).requires("db", "<2"),
+        package(&publisher, "db", "1.0.0", 3),
+        package(&publisher, "db", "2.0.0", 4),
+    ]);
+    for wanted in ["app@1.10.0", "app@1.9.0", "db@2.0.0"] {
+        import(&publisher, &[wanted]);
+    }
+    let plan = prune(&publisher.scratch, &["--dry-run"]).ok().stdout;
+    assert!(plan.contains("app 1.10.0  stays  newest version"), "{plan}");
+    assert!(
+        plan.contains("db 1.0.0  stays  app 1.10.0 requires it"),
+        "{plan}"
+    );
+    prune(&publisher.scratch, &["--yes"]).ok();
+    let held = ["app:1.9.0", "app:1.10.0", "db:1.0.0", "db:2.0.0"].map(|r| has(&publisher, r));
+    assert_eq!(held, [false, true, true, true]);
+}
+
+#[test]
+fn the_only_version_stays_when_the_index_drops_it() {
+    let publisher = Publisher::new();
+    publisher.publish_at(&[package(&publisher, "db", "1.0.0", 1)], hours_ago(2));
+    import(&publisher, &["db"]);
+    publisher.publish_at(&[package(&publisher, "app", "1.0.0", 2)], hours_ago(1));
+    import(&publisher, &["app"]);
+    prune(&publisher.scratch, &["--yes"]).ok();
+    assert!(has(&publisher, "db:1.0.0"));
+    prune(&publisher.scratch, &["--yes", "--package", "db@1.0.0"]).ok();
+    assert!(!has(&publisher, "db:1.0.0"));
+}
+
+#[test]
+fn package_removes_one_version_and_keeps_what_others_use() {
+    let Site { publisher, .. } = Site::new();
+    let remove = |package| mirror(&publisher.scratch, "prune", &["-y", "--package", package]);
+    let held = || ["web:1.0", "web:2.0", "web:3.0"].map(|r| has(&publisher, r));
+    remove("web").fails(2, "web@1.0.0");
+    remove("web@4.0.0").fails(4, "1.0.0, 2.0.0, 3.0.0");
+    remove("web@3.0.0").ok();
+    remove("web@3.0.0").ok().says("nothing to do");
+    remove("web@1.0.0").ok();
+    assert_eq!(held(), [true, true, false], "`old` also pins web:1.0");
+    remove("old@1.0.0").ok();
+    assert_eq!(held(), [false, true, false]);
+    mirror(&publisher.scratch, "check", &[]).ok();
+}
+
+#[test]
+fn unpackaged_content_stays_when_a_kept_import_names_it_again() {
+    let maker = Maker::new();
+    let publisher = Publisher::new();
+    let charts = publisher.chart(&Chart::new("tool", "1.0.0", "tool:1"));
+    let image = |seed| ImageBuilder::new(seed).build();
+    let [again, dropped, new, repeated] =
+        [1, 2, 3, 4].map(|n| format!("{}:{n}", maker.image("web", &[&n.to_string()], &image(n))));
+    let untagged = format!(
+        "{}@{}",
+        maker.image("web", &[], &image(5)),
+        image(5).digest()
+    );
+    maker.scratch.write("notes.txt", "notes");
+    let both = format!(
+        "--image {again} --image {untagged} --file notes.txt=notes.txt --chart {charts}/tool@1.0.0"
+    );
+    for flags in [
+        format!("{both} --image {dropped} --image {repeated}"),
+        format!("{both} --image {new}"),
+        // changes nothing, so it protects its image and does not count
+        format!("--image {repeated}"),
+    ] {
+        maker.create(&flags.split(' ').collect::<Vec<_>>()).ok();
+        maker.import_on_its_word();
+    }
+    let call = "mirror prune --store store --keep-imports 1 --yes -o json";
+    let pruned = maker
+        .scratch
+        .run(&call.split(' ').collect::<Vec<_>>())
+        .ok()
+        .json();
+    let images = pruned["images"].as_array().unwrap().iter();
+    let gone: Vec<_> = images.filter(|image| image["stays"] == false).collect();
+    assert_eq!(gone.len(), 1, "{gone:?}");
+    assert_eq!(gone[0]["tag"], "2");
 }

@@ -10,6 +10,7 @@ use axum::response::Response;
 use http::HeaderMap;
 use http::header::{CONTENT_TYPE, HeaderName, HeaderValue, LINK};
 use kubepkg_core::descriptor::media_type;
+use kubepkg_core::digest::DigestTag;
 use kubepkg_core::manifest::Manifest;
 use kubepkg_core::store::{ManifestEntry, Repository};
 use kubepkg_core::{Descriptor, Digest};
@@ -104,11 +105,15 @@ async fn listed(
     repository: &Repository,
     subject: &Digest,
 ) -> Result<Vec<Descriptor>, ApiError> {
-    let tag = referrers_tag(subject);
-    let index = repository.tags.get(tag.as_str()).and_then(|tag| {
-        let entry = repository.manifests.get(&tag.digest)?;
-        media_type::is_index(&entry.media_type).then_some((tag.digest, entry))
-    });
+    let tag = DigestTag::referrers(subject);
+    let index = repository
+        .tags
+        .get(tag.to_string().as_str())
+        .and_then(|target| {
+            let entry = repository.manifests.get(&target.digest)?;
+            let is_list = tag.is_attachment(&target.digest, &entry.media_type);
+            is_list.then_some((target.digest, entry))
+        });
     let Some((digest, entry)) = index else {
         return Ok(Vec::new());
     };
@@ -116,23 +121,13 @@ async fn listed(
         return Ok(Vec::new());
     };
     Ok(match Manifest::parse(&body, Some(&entry.media_type)) {
-        Ok(manifest) => manifest.children().to_vec(),
+        Ok(list) if tag.is_attached_manifest(&digest, &list) => list.children().to_vec(),
+        Ok(_) => Vec::new(),
         Err(error) => {
             tracing::warn!(%digest, %error, "the index under a referrers tag cannot be read");
             Vec::new()
         }
     })
-}
-
-/// The tag under which older clients list referrers: the algorithm cut to 32 characters, `-`,
-/// the hash cut to 64 (OCI distribution specification, "Referrers Tag Schema").
-fn referrers_tag(subject: &Digest) -> String {
-    let hex = subject.hex();
-    format!(
-        "{}-{}",
-        subject.algorithm().as_str(),
-        &hex[..hex.len().min(64)]
-    )
 }
 
 /// What the answer shows of a manifest: what it says itself, else what the tag's index says.
@@ -167,18 +162,7 @@ fn page(descriptors: impl Iterator<Item = Descriptor>) -> (Vec<Descriptor>, bool
 
 #[cfg(test)]
 mod tests {
-    use kubepkg_core::Algorithm;
-
     use super::*;
-
-    #[test]
-    fn tags_of_both_algorithms_are_legal() {
-        for algorithm in [Algorithm::Sha256, Algorithm::Sha512] {
-            let tag = referrers_tag(&Digest::of(algorithm, b"x"));
-            assert_eq!(tag.len(), 6 + 1 + 64);
-            assert!(tag.parse::<kubepkg_core::name::Tag>().is_ok());
-        }
-    }
 
     #[test]
     fn long_answers_come_in_pages() {

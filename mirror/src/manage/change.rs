@@ -78,7 +78,8 @@ pub async fn copy<S: Managed>(
     let what = |names: &Names| {
         let digest = resolve(names, from, target)?;
         let source = repository(names, from)?;
-        let reached = Closure::new(store).of(source, [digest])?;
+        let mut closure = Closure::new(store);
+        let reached = closure.of(source, [digest])?;
         let mut changes = Vec::new();
         for blob in &reached.blobs {
             changes.push(Change::Blob {
@@ -94,11 +95,10 @@ pub async fn copy<S: Managed>(
                 new: source.manifests.get(manifest).cloned(),
             });
         }
-        // tags that say by their form what they are about go along
+        // clients find referrers lists and cosign artifacts by their tags
         for (tag, entry) in &source.tags {
-            let stem = tag.as_str().split('.').next().unwrap_or_default();
-            let about = stem.replacen('-', ":", 1).parse::<Digest>();
-            if about.is_ok_and(|about| reached.manifests.contains(&about)) {
+            let subject = closure.subject_of(source, tag)?;
+            if subject.is_some_and(|subject| reached.manifests.contains(&subject)) {
                 changes.extend(tagged(names, to, tag, entry.digest, force)?);
             }
         }

@@ -4,7 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::FileExt;
 
 use kubepkg_core::Digest;
+use kubepkg_core::digest::DigestTag;
 use kubepkg_core::manifest::{MAX_MANIFEST, Manifest};
+use kubepkg_core::name::Tag;
 use kubepkg_core::store::{Repository, StoreError};
 
 use crate::source::Source;
@@ -67,6 +69,25 @@ impl<'s> Closure<'s> {
         Ok(Manifest::parse(&bytes, Some(media_type)).ok())
     }
 
+    /// The subject of the referrers list or cosign artifact under `tag`. `None` for an ordinary
+    /// tag, and when the repository does not have the subject.
+    pub(super) fn subject_of(
+        &mut self,
+        repository: &Repository,
+        tag: &Tag,
+    ) -> Result<Option<Digest>, StoreError> {
+        let (Some(subject), Some(form)) =
+            (repository.subject_of(tag), DigestTag::parse(tag.as_str()))
+        else {
+            return Ok(None);
+        };
+        // a tag with a subject exists, and so does its target
+        let target = &repository.tags[tag].digest;
+        let manifest = self.manifest(target, &repository.manifests[target].media_type)?;
+        let attached = manifest.is_none_or(|manifest| form.is_attached_manifest(target, manifest));
+        Ok(attached.then_some(subject))
+    }
+
     /// All that these manifests lead to and what is about them: children, configs, layers, and
     /// referrers at any depth.
     pub(super) fn of(
@@ -90,10 +111,12 @@ impl<'s> Closure<'s> {
                 continue;
             }
             open.extend(about.get(&digest).into_iter().flatten());
-            let fallback = format!("{}-{}", digest.algorithm().as_str(), digest.hex());
-            for ending in ["", ".sig", ".att", ".sbom"] {
-                let tag = repository.tags.get(format!("{fallback}{ending}").as_str());
-                open.extend(tag.map(|entry| entry.digest));
+            for tag in DigestTag::all(&digest) {
+                if let Some((tag, entry)) = repository.tags.get_key_value(tag.to_string().as_str())
+                    && self.subject_of(repository, tag)?.is_some()
+                {
+                    open.push(entry.digest);
+                }
             }
             let Some(manifest) = self.manifest(&digest, &entry.media_type)? else {
                 reached.unreadable.insert(digest);

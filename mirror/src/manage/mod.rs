@@ -17,8 +17,8 @@ pub use change::{Moved, copy, remove, tag};
 pub use closure::Closure;
 pub use managed::{Managed, Records};
 pub use prune::{
-    Fate, KeptImport, NameFate, PackageFate, Pruning, Release, Stays, Totals, Weight, prune,
-    prune_in_bucket, prune_plan,
+    Fate, KeptImport, NameFate, PackageFate, PruneRequest, Pruning, Release, Retained, Stays,
+    Totals, Weight, prune, prune_in_bucket, prune_plan,
 };
 pub use removal::{Removal, removal};
 pub use stat::{Brought, ReferenceStat, StoreStat, stat, stat_store};

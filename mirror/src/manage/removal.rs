@@ -93,16 +93,16 @@ pub fn removal(
     }
 
     let gone = closure.of(repository, [digest])?;
-    // what is about something stays as long as that does, so it keeps nothing by itself
     let stays = |candidate: &&Digest| !gone.manifests.contains(candidate);
-    let others = repository.manifests.keys().filter(stays).copied();
-    let tagged = repository.tags.iter().filter(|(tag, entry)| {
-        let about_it = gone.manifests.contains(&entry.digest) && is_about(tag, &gone.manifests);
-        !removal.tags.contains(*tag) && !about_it
-    });
-    let roots: Vec<Digest> = others
-        .chain(tagged.map(|(_, entry)| entry.digest))
-        .collect();
+    let mut roots: Vec<Digest> = repository.manifests.keys().filter(stays).copied().collect();
+    for (tag, entry) in &repository.tags {
+        // an attachment follows its subject, so its tag keeps nothing
+        let subject = closure.subject_of(repository, tag)?;
+        let follows = subject.is_some_and(|subject| gone.manifests.contains(&subject));
+        if !follows && !removal.tags.contains(tag) {
+            roots.push(entry.digest);
+        }
+    }
     let mut kept = closure.of(repository, roots)?;
     if by_digest {
         // it was asked for by its own name
@@ -154,13 +154,6 @@ pub fn removal(
         .collect();
     removal.changes = changes(name, &removal);
     Ok(removal)
-}
-
-/// Whether a tag names, by its form, one of these manifests as what it is about.
-fn is_about(tag: &Tag, manifests: &BTreeSet<Digest>) -> bool {
-    let stem = tag.as_str().split('.').next().unwrap_or_default();
-    let digest = stem.replacen('-', ":", 1).parse::<Digest>();
-    digest.is_ok_and(|digest| manifests.contains(&digest))
 }
 
 fn changes(name: &RepositoryName, removal: &Removal) -> Vec<Change> {

@@ -159,9 +159,11 @@ async fn brought<S: Managed>(
             Ok(None) | Err(StoreError::Damaged { .. }) => return Ok(None),
             Err(error) => return Err(error),
         };
+        let import = matches!(record.cause, Cause::Import(_));
         let brings = record
             .changes
             .iter()
+            .filter(|recorded| !(import && recorded.is_restated()))
             .any(|recorded| match &recorded.change {
                 Change::Tag {
                     repository,

@@ -74,7 +74,7 @@ use tokio::sync::Semaphore;
 pub use backup::BackedUp;
 use blocking::blocking;
 pub use collect::{Amount, Collected, Collecting, GRACE, KEEP_IMPORTS, Reason, Waiting};
-pub(crate) use collect::{TICK, Touched, mark, subject_of, touch_record};
+pub(crate) use collect::{TICK, Touched, mark, touch_record};
 use intake::Intake;
 pub use intake::Staged;
 pub use lease::Lease;

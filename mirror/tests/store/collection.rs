@@ -271,7 +271,7 @@ fn referrers_stay_at_any_depth_and_no_longer_than_what_they_are_about() {
 
 #[test]
 fn tags_for_a_digest_live_as_long_as_it_does() {
-    for suffix in ["", ".sig", ".att", ".sbom"] {
+    for suffix in [".sig", ".att", ".sbom"] {
         let (_root, store) = store();
         let (subject, signature) = (image(&store, 1), image(&store, 2));
         let name = format!("sha256-{}{suffix}", subject.digest.hex());

@@ -130,3 +130,41 @@ fn what_cannot_be_read_takes_nothing_along() {
     let unreadable = |fate: &Fate| matches!(fate, Fate::Stays(Stays::Unreadable(_)));
     assert!(plan.names.iter().any(|name| unreadable(&name.fate)));
 }
+
+/// Imports `images` images outside packages, with a record that lists only the one that is new.
+fn import_listing_only_changes(store: &FileStore, name: &str, new: &Image, images: u64) {
+    let mut changes = new.names("r");
+    changes.push(Change::Tag {
+        repository: "r".parse().unwrap(),
+        tag: name.parse().unwrap(),
+        new: Some(TagEntry {
+            digest: new.digest,
+            origin: Some(Box::new(Origin::of_bundle())),
+        }),
+    });
+    let receipt = Receipt {
+        counts: [("images".to_owned(), images)].into(),
+        ..Receipt::default()
+    };
+    let batch = Batch {
+        at: Time::from_unix(1_796_000_000),
+        cause: Cause::Import(Box::new(receipt)),
+        changes,
+    };
+    now(store.commit(now(store.sequence()).unwrap(), batch)).unwrap();
+}
+
+#[test]
+fn an_old_record_that_omits_an_image_keeps_everything() {
+    let root = tempfile::tempdir().unwrap();
+    let store = FileStore::open(root.path(), OpenMode::OpenOrCreate).unwrap();
+    import_listing_only_changes(&store, "a", &image(&store, 1), 1);
+    import_listing_only_changes(&store, "b", &image(&store, 2), 2);
+    let plan = now(prune_plan(&store, 1)).unwrap();
+    assert!(plan.is_empty());
+    assert_eq!(plan.incomplete_record, Some(2));
+
+    import_listing_only_changes(&store, "c", &image(&store, 3), 1);
+    let plan = now(prune_plan(&store, 1)).unwrap();
+    assert_eq!((plan.totals.tags, plan.incomplete_record), (2, None));
+}

@@ -1,30 +1,34 @@
-//! `mirror prune`: names that old imports brought go, names of the last ones stay.
+//! `mirror prune`: removes what only old imports named, or chosen package versions.
 //!
-//! Imports only add. What a site no longer wants is known by what its last imports were: their
-//! receipts name packages, and the signed indexes say what these pin. [`ground`] reads that from
-//! the store, [`mod@plan`] decides without touching anything, and [`prune`] commits it. Bytes are
-//! left to collection, so that going back is possible until its grace is over.
+//! [`inventory`] reads imports and packages from the store, [`roots`] picks those that stay,
+//! [`mod@plan`] derives the changes, and [`run`] commits them. Garbage collection frees the bytes
+//! later.
 
 mod beside;
-mod ground;
+mod imports;
+mod inventory;
+mod listing;
 mod plan;
+mod repository;
+mod request;
+mod roots;
+mod run;
+mod versions;
 mod weigh;
+
+use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use kubepkg_core::Digest;
+use kubepkg_core::carried::CarriedVersion;
 use kubepkg_core::location::CanonicalUrl;
-use kubepkg_core::name::{RepositoryName, Tag};
-use kubepkg_core::store::{Batch, Body, Cause, Change, Committed, ReceiptPackage};
+use kubepkg_core::name::{PackageName, RepositoryName, Tag};
+use kubepkg_core::store::{Change, Origin, ReceiptPackage};
 use kubepkg_core::time::Time;
 
-use self::beside::Beside;
-use super::ManageError;
-use super::change::ATTEMPTS;
-use super::closure::Closure;
-use super::managed::Managed;
-use crate::bucket::BucketStore;
-use crate::source::Age;
-use crate::store::FileStore;
+pub use request::PruneRequest;
+pub use run::{prune, prune_in_bucket, prune_plan};
+pub use versions::Retained;
 
 /// A release of a package, as receipts and lists of what is here name it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,6 +41,21 @@ pub struct Release {
     pub build: u32,
     /// Digest of the spec.
     pub digest: Digest,
+}
+
+impl Release {
+    fn carried(name: &PackageName, version: &CarriedVersion) -> Release {
+        Release {
+            name: name.to_string(),
+            version: version.version.clone(),
+            build: version.build,
+            digest: version.digest,
+        }
+    }
+
+    fn is(&self, origin: &Origin) -> bool {
+        self.name == origin.package && self.version == origin.version && self.build == origin.build
+    }
 }
 
 impl From<&ReceiptPackage> for Release {
@@ -71,12 +90,12 @@ pub struct KeptImport {
     pub bundle: String,
 }
 
-/// Why something stays.
+/// Why something stays. An `import` of 0 means that the store has no record of one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Stays {
     /// A tag that no package brought: somebody pushed it, or set it by hand.
     Pushed,
-    /// A package that a kept import names.
+    /// A package that a kept import names, or an older import: see [`Pruning::retained`].
     Named {
         /// Commit of the newest such import.
         import: u64,
@@ -88,7 +107,7 @@ pub enum Stays {
         /// Commit of the newest import that names the package.
         import: u64,
     },
-    /// A kept import brought it.
+    /// An import whose content stays names it.
     Brought {
         /// Commit of the import.
         import: u64,
@@ -169,6 +188,11 @@ pub struct Pruning {
     pub names: Vec<NameFate>,
     /// What goes, all in all.
     pub totals: Totals,
+    /// The package versions that stay although no kept import names them.
+    pub retained: BTreeMap<Release, Retained>,
+    /// A kept commit that does not record everything its bundles named. Any content may belong
+    /// to it, so only the versions given to [`PruneRequest::remove_package`] are removed.
+    pub incomplete_record: Option<u64>,
     /// The changes of names.
     changes: Vec<Change>,
     /// Lists of what is here, to be published before the commit.
@@ -185,89 +209,4 @@ impl Pruning {
     pub fn changes(&self) -> &[Change] {
         &self.changes
     }
-}
-
-/// What a prune that keeps the last `imports` imports would do.
-pub async fn prune_plan<S: Managed>(store: &S, imports: usize) -> Result<Pruning, ManageError> {
-    for _ in 0..ATTEMPTS {
-        let expected = store.sequence().await?;
-        if let Some(pruning) = planned(store, expected, imports).await? {
-            return Ok(pruning);
-        }
-    }
-    Err(ManageError::Busy)
-}
-
-/// Keeps what the last `imports` imports named, what was pushed, and what both need; takes away
-/// the names of the rest in one commit. `None` for the commit where there was nothing to do.
-///
-/// Works on a full disk, in the store's reserve.
-pub async fn prune(
-    store: &FileStore,
-    imports: usize,
-) -> Result<(Option<u64>, Pruning), ManageError> {
-    let _room = store.reserve_where_full().await?;
-    match attempt(store, imports).await {
-        // what is counted as free is not always what can be written
-        Err(ManageError::Store(error)) if error.is_no_room() => {
-            let _room = store.reserve().await?;
-            attempt(store, imports).await
-        }
-        done => done,
-    }
-}
-
-/// [`prune`] in a bucket, where nothing is set aside for a full disk.
-pub async fn prune_in_bucket(
-    store: &BucketStore,
-    imports: usize,
-) -> Result<(Option<u64>, Pruning), ManageError> {
-    attempt(store, imports).await
-}
-
-async fn attempt<S: Beside>(
-    store: &S,
-    imports: usize,
-) -> Result<(Option<u64>, Pruning), ManageError> {
-    let _lease = store.lease().await?;
-    for _ in 0..ATTEMPTS {
-        // read before everything that is decided: a change in between makes the commit conflict
-        let expected = store.sequence().await?;
-        let Some(pruning) = planned(store, expected, imports).await? else {
-            continue;
-        };
-        if pruning.is_empty() {
-            return Ok((None, pruning));
-        }
-        let mut staged = Vec::new();
-        for (digest, bytes) in &pruning.files {
-            let body = Body::Bytes(bytes.clone());
-            staged.push(store.stage(*digest, bytes.len() as u64, body).await?);
-        }
-        store.publish(staged).await?;
-        let batch = Batch {
-            at: Time::now(),
-            cause: Cause::Prune,
-            changes: pruning.changes.clone(),
-        };
-        let committed = store.commit_prune(expected, batch).await?;
-        if let Committed::Done(number) = committed {
-            return Ok((Some(number), pruning));
-        }
-    }
-    Err(ManageError::Busy)
-}
-
-/// The plan on the names of commit `expected`; `None` where somebody was faster.
-async fn planned<S: Managed>(
-    store: &S,
-    expected: u64,
-    imports: usize,
-) -> Result<Option<Pruning>, ManageError> {
-    let names = store.names(Age::Now).await?;
-    if names.sequence != expected {
-        return Ok(None);
-    }
-    let ground = ground::Ground::read(store, &names, imports).await?;
-    Ok(Some(plan::plan(&mut Closure::new(store), &names, &ground)?))
 }

@@ -1,19 +1,15 @@
-//! What of the names is live, and what is garbage. Pure: manifests are read through a function.
+//! The mark phase of garbage collection. Pure: manifests are read through a function.
 //!
-//! In each repository lives what a tag points at, what an index that lives names, what refers
-//! to something that lives, and whatever the last imports left there. A manifest nobody tagged
-//! lives too, for a digest in a Deployment is a name like any other; only who asks for it
-//! (`--untagged`, prune) has those condemned. A tag that stands for what belongs to another
-//! manifest (`sha256-<hex>`, with or without a suffix) does not keep it alive longer than that.
+//! In each repository these are live: tagged manifests, children of a live index, referrers of a
+//! live manifest, and what the last imports left. An untagged manifest is live too unless
+//! `--untagged` is given, because a Deployment may use its digest. A referrers list or cosign
+//! artifact under a `sha256-<hex>` tag lives only as long as its subject.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use kubepkg_core::Digest;
-use kubepkg_core::name::{RepositoryName, Tag};
+use kubepkg_core::name::RepositoryName;
 use kubepkg_core::store::{Change, Claim, Garbage, Names, Repository};
-
-/// Suffixes of tags under which signatures and the like are kept: cosign's.
-const SUFFIXES: [&str; 3] = ["sig", "att", "sbom"];
 
 /// What the last imports left, whatever happened since.
 #[derive(Debug, Default)]
@@ -146,6 +142,11 @@ impl<F: FnMut(&Digest) -> Option<Vec<Digest>>> Reading<F> {
         Reading { read, known }
     }
 
+    fn may_list(&mut self, manifest: &Digest, child: &Digest) -> bool {
+        self.children(manifest)
+            .is_none_or(|all| all.contains(child))
+    }
+
     fn children(&mut self, digest: &Digest) -> Option<&[Digest]> {
         if !self.known.contains_key(digest) {
             let children = (self.read)(digest);
@@ -176,8 +177,9 @@ pub(crate) fn repository<F: FnMut(&Digest) -> Option<Vec<Digest>>>(
 ) -> Marked {
     let mut walk = Walk::new(repository);
     for (tag, entry) in &repository.tags {
-        match subject_of(tag) {
-            Some(subject) if repository.manifests.contains_key(&subject) => {
+        match repository.subject_of(tag) {
+            // an index that wraps the subject is an image, not a referrers list
+            Some(subject) if !reading.may_list(&entry.digest, &subject) => {
                 walk.tied.entry(subject).or_default().push(entry.digest);
             }
             _ => walk.reach(entry.digest),
@@ -279,19 +281,6 @@ impl<'r> Walk<'r> {
         }
         unreadable
     }
-}
-
-/// The manifest a tag belongs to, where it is one of those that stand for a digest:
-/// `sha256-<64 hex>` (tag schema of the distribution specification), or that with a suffix
-/// cosign uses.
-pub(crate) fn subject_of(tag: &Tag) -> Option<Digest> {
-    let text = tag.as_str();
-    let text = match text.split_once('.') {
-        Some((text, suffix)) if SUFFIXES.contains(&suffix) => text,
-        Some(_) => return None,
-        None => text,
-    };
-    text.replacen('-', ":", 1).parse().ok()
 }
 
 /// Everything a manifest names, of whatever kind it is: all `digest` members but that of its

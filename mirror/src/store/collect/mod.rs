@@ -27,7 +27,6 @@ use kubepkg_core::time::Time;
 use kubepkg_core::{Algorithm, Digest};
 
 pub(crate) use ground::touch_record;
-pub(crate) use mark::subject_of;
 pub(crate) use protocol::Touched;
 pub use report::{Amount, Collected, Reason, Waiting};
 pub use run::{Collecting, GRACE, KEEP_IMPORTS};
