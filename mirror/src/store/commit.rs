@@ -16,7 +16,7 @@ use std::path::PathBuf;
 
 use kubepkg_core::Digest;
 use kubepkg_core::name::{RepositoryName, Tag};
-use kubepkg_core::store::{Batch, Change, Committed, Record, StoreError, Unit};
+use kubepkg_core::store::{Batch, Cause, Change, Committed, Record, StoreError, Unit};
 
 use super::collect::reserve::Released;
 use super::disk::failed;
@@ -94,13 +94,16 @@ impl Writable {
         batch.check()?;
         let lock = self.lock.hold()?;
         if !batch.changes.iter().all(takes_away) {
+            if batch.cause != Cause::Prune {
+                self.protect_reserve(0)?;
+            }
             return self.commit_held(&lock, expected, batch);
         }
         // taking names away is how a full disk becomes less full, and has to be written too
-        let room = Released::where_full(self)?;
+        let _room = Released::where_full(self)?;
         match self.commit_held(&lock, expected, batch.clone()) {
-            // what is counted as free is not always what can be written
-            Err(error) if error.is_no_room() && room.is_none() => {
+            // a quota does not show in the free space, and another process may refill the reserve
+            Err(error) if error.is_no_room() => {
                 let _room = Released::now(self)?;
                 self.commit_held(&lock, expected, batch)
             }

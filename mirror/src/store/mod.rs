@@ -355,6 +355,7 @@ impl FileStore {
         let stop = StopOnDrop::default();
         let seen = Arc::clone(&stop.0);
         self.hash(move |writable| {
+            writable.protect_reserve(size)?;
             let mut intake = Intake::begin(&writable.work, digest, size)?;
             intake.take_range(&range, &seen)?;
             intake.finish()
@@ -451,13 +452,8 @@ impl Store for FileStore {
     }
 
     async fn room(&self) -> Result<Option<u64>, StoreError> {
-        let root = self.root();
-        match rustix::fs::statvfs(root) {
-            Ok(found) => Ok(Some(found.f_bavail.saturating_mul(found.f_frsize))),
-            Err(errno) => Err(disk::failed("ask for the free space of", root)(
-                errno.into(),
-            )),
-        }
+        let space = collect::reserve::Space::of(&self.opened.layout)?;
+        Ok(Some(space.available()))
     }
 
     async fn stage(&self, digest: Digest, size: u64, body: Body) -> Result<Staged, StoreError> {

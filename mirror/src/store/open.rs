@@ -10,6 +10,7 @@ use std::sync::{Arc, Mutex};
 use kubepkg_core::store::StoreError;
 use serde::{Deserialize, Serialize};
 
+use super::collect::reserve;
 use super::collect::{Served, Standings};
 use super::content::Content;
 use super::disk::{Disk, failed};
@@ -27,14 +28,6 @@ const VERSION: u32 = 1;
 
 /// What the marker calls itself.
 const FORMAT: &str = "kubepkg store";
-
-/// Room that is given back when the disk is full, for what frees space: collecting, pruning
-/// and deleting have to write too.
-pub(super) const RESERVE: u64 = 8 * 1024 * 1024;
-
-/// By what it is divided where there is no room for all of it: an eighth is enough for a removal
-/// and a collection of some thousand names.
-const RESERVE_PARTS: [u64; 4] = [1, 2, 4, 8];
 
 /// Why a store is not written to where locks hold nobody back, and what to do.
 const NO_LOCK: &str = "its file system does not keep locks between processes, so two of them \
@@ -85,6 +78,8 @@ pub(super) struct Writable {
     pub(super) snapshot: Arc<Snapshot>,
     /// Used under the lock only.
     pub(super) forms: Mutex<Forms>,
+    /// How many tasks of this process are using the space of the reserve.
+    pub(super) reserve_users: Mutex<usize>,
 }
 
 impl Opened {
@@ -211,11 +206,12 @@ fn open_now(root: &Path) -> Result<Opened, StoreError> {
         lock,
         snapshot: Arc::clone(&snapshot),
         forms: Mutex::default(),
+        reserve_users: Mutex::default(),
     };
     let held = writable.lock.hold()?;
     writable.redo()?;
-    if let Err(e) = make_reserve(&layout, &writable.disk) {
-        tracing::warn!(error = %told(&e), "no reserve for a full disk could be made");
+    if let Err(e) = reserve::allocate(&writable, reserve::SIZE) {
+        tracing::warn!(error = %told(&e), "failed to allocate the reserve for a full disk");
     }
     drop(held);
     Ok(Opened {
@@ -305,47 +301,6 @@ pub(super) fn can_read(layout: &Layout) -> Result<(), StoreError> {
         }
     }
     Ok(())
-}
-
-/// Takes the reserve, or, where there is less room, a part of it.
-pub(super) fn make_reserve(layout: &Layout, disk: &Disk) -> Result<(), StoreError> {
-    let path = layout.reserve();
-    let file = disk.open_or_create(&path)?;
-    let length = file.metadata().map_err(failed("look at", &path))?.len();
-    let mut made = Ok(());
-    for part in RESERVE_PARTS {
-        let size = RESERVE / part;
-        if length >= size {
-            return Ok(());
-        }
-        made = reserve(&file, size);
-        if made.is_ok() {
-            if size < RESERVE {
-                tracing::warn!(
-                    bytes = size,
-                    "the reserve for a full disk is smaller than it should be"
-                );
-            }
-            return Ok(());
-        }
-        // what there was before stays
-        file.set_len(length).map_err(failed("cut", &path))?;
-    }
-    if length == 0 {
-        let _ = fs::remove_file(&path);
-    }
-    made.map_err(failed("reserve room in", &path))
-}
-
-fn reserve(mut file: &File, size: u64) -> io::Result<()> {
-    let none = rustix::fs::FallocateFlags::empty();
-    match rustix::fs::fallocate(file, none, 0, size) {
-        // a file system without that: write it
-        Err(rustix::io::Errno::OPNOTSUPP | rustix::io::Errno::NOSYS) => io::Seek::rewind(&mut file)
-            .and_then(|()| io::copy(&mut io::Read::take(io::repeat(0), size), &mut file))
-            .map(|_| ()),
-        other => other.map_err(io::Error::from),
-    }
 }
 
 /// Says who would be allowed, where this process is not.

@@ -6,7 +6,9 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
 use kubepkg_core::Digest;
+use kubepkg_core::store::Store as _;
 use kubepkg_mirror::http::PushSettings;
+use kubepkg_mirror::store::{FileStore, OpenMode};
 
 use super::fixture::{Body, Site, noise, refused};
 
@@ -65,7 +67,11 @@ async fn site(min_free: u32) -> Site {
 /// Takes all space that is left.
 fn fill(site: &Site) {
     let path = site.folder.path().with_extension("fill");
-    let mut file = std::fs::File::create(path).unwrap();
+    let mut file = std::fs::File::options()
+        .create(true)
+        .append(true)
+        .open(path)
+        .unwrap();
     for size in [1 << 20, 4096] {
         while file.write_all(&vec![1; size]).is_ok() {}
     }
@@ -175,6 +181,58 @@ async fn full(min_free: u32) {
     // without room the oldest partial upload went
     assert!(matches!(cancelled, 204 | 404), "{cancelled}");
     assert_eq!(site.head("/v2/a/manifests/v2").await.status, 200);
+}
+
+#[test]
+fn only_deletes_use_the_reserve() {
+    on_a_small_disk("disk::released_reserve");
+    on_a_small_disk("disk::disk_that_keeps_filling");
+}
+
+#[tokio::test]
+#[ignore = "run by the test above, on a disk of its own"]
+async fn released_reserve() {
+    let site = site(0).await;
+    let importer = FileStore::open(site.folder.path(), OpenMode::OpenOrCreate).unwrap();
+    let (_, manifest) = site.push_image("a", "v1", "x").await;
+    let upload = site.begin("a").await;
+    fill(&site);
+    // as while another process collects garbage
+    let reserve = site.folder.path().join("reserve");
+    std::fs::remove_file(&reserve).unwrap();
+
+    assert_eq!(importer.room().await.unwrap(), Some(0));
+    let bytes = noise(1, 9000);
+    let layer = manifest["layers"][0]["digest"].as_str().unwrap();
+    let whole = format!("/v2/a/blobs/uploads/?digest={}", Digest::sha256(&bytes));
+    let mount = format!("/v2/b/blobs/uploads/?mount={layer}&from=a");
+    for answer in [
+        site.send("POST", &mount, &[], b"").await,
+        site.send("POST", &whole, &[], &bytes).await,
+        site.send_body("PATCH", &upload, Body::Stream(&bytes, 1000))
+            .await,
+        site.put_manifest("a", "v2", &manifest).await,
+    ] {
+        refused(&answer, 507, "DENIED");
+    }
+
+    std::fs::remove_file(site.folder.path().with_extension("fill")).unwrap();
+    site.push_blob("a", &bytes).await;
+    assert_eq!(reserve.metadata().unwrap().len(), 8 << 20);
+}
+
+#[tokio::test]
+#[ignore = "run by the test above, on a disk of its own"]
+async fn disk_that_keeps_filling() {
+    let site = site(0).await;
+    for tag in 0..50 {
+        site.push_image("a", &tag.to_string(), "x").await;
+    }
+    for tag in 0..50 {
+        fill(&site);
+        let deleted = site.delete(&format!("/v2/a/manifests/{tag}")).await;
+        assert_eq!(deleted.status, 202, "{tag}: {deleted:?}");
+    }
 }
 
 /// Nothing is left free where all of the disk has to stay so.

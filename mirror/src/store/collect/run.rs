@@ -88,10 +88,10 @@ pub(in super::super) fn run(
     let path = writable.layout.collector();
     let collector = writable.disk.open_or_create(&path)?;
     collector.lock().map_err(failed("lock", &path))?;
-    let room = reserve::Released::where_full(writable)?;
+    let _room = reserve::Released::where_full(writable)?;
     let collected = match once(opened, writable, collecting) {
-        // what is counted as free is not always what can be written
-        Err(error) if error.is_no_room() && room.is_none() => {
+        // a quota does not show in the free space, and another process may refill the reserve
+        Err(error) if error.is_no_room() => {
             let _room = reserve::Released::now(writable)?;
             once(opened, writable, collecting)
         }

@@ -258,10 +258,11 @@ impl Receiver {
             self.path.clone(),
         );
         let writing = tokio::task::spawn_blocking(move || {
+            let writable = store.opened.writable()?;
             if look {
-                let writable = store.opened.writable()?;
                 writable.make_room(&store.uploads, bytes)?;
             }
+            writable.protect_reserve(bytes)?;
             lock(&target)
                 .write(gathered.bytes())
                 .map_err(|e| failed("write", &path)(e).into())
@@ -283,7 +284,8 @@ impl Receiver {
         let bytes = gathered.len() as u64;
         let (target, path) = (Arc::clone(&self.target), self.path.clone());
         let mut hasher = self.hasher.take();
-        let written = self.store.hash(move |_| {
+        let written = self.store.hash(move |writable| {
+            writable.protect_reserve(bytes)?;
             if let Some(hasher) = &mut hasher {
                 hasher.update(gathered.bytes());
             }

@@ -10,6 +10,7 @@ use super::Uploads;
 use super::lying::Lying;
 use crate::sink::SinkError;
 use crate::store::FileStore;
+use crate::store::collect::reserve::Space;
 use crate::store::disk::failed;
 use crate::store::open::Writable;
 
@@ -48,15 +49,10 @@ impl Writable {
 
     /// How many bytes of free space are lacking.
     fn lacking(&self, uploads: &Uploads, more: u64) -> Result<u64, StoreError> {
-        let root = self.layout.root();
-        let found = rustix::fs::statvfs(root).map_err(|e| failed("look at", root)(e.into()))?;
+        let space = Space::of(&self.layout)?;
         let per_mille = uploads.min_free_per_mille.load(Ordering::Relaxed);
-        Ok(lacks(
-            found.f_bavail.saturating_mul(found.f_frsize),
-            found.f_blocks.saturating_mul(found.f_frsize),
-            more,
-            per_mille,
-        ))
+        let needed = more.saturating_add(space.owed);
+        Ok(lacks(space.free, space.total, needed, per_mille))
     }
 }
 
