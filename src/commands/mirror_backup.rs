@@ -21,15 +21,14 @@ use crate::units::{count, size, span};
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror backup --store /srv/mirror /mnt/backup/mirror",
-    after_long_help = "Copies a store while a server works and clients push: names, trust and \
-                       records as of one commit, and all content they need. Into an earlier backup \
-                       only what is new is copied. The copy is a store and can be served; it is \
-                       whole at any time, because its names appear after their content. Users and \
-                       the keys of TLS (users and tls in the store) are not copied. Content is \
-                       hashed on the way, and what is damaged is told and not copied; only a file \
-                       system that shares blocks between both stores is not read. Nothing is \
-                       removed from the copy: kubepkg mirror gc does that. To restore, copy it back \
-                       and serve it.\n\nExample:\n  kubepkg mirror backup --store /srv/mirror \
+    after_long_help = "Copy a store as of one commit, also while it is served. A repeated \
+                       backup copies only what is new. The copy is a consistent store at all \
+                       times. To restore, copy it back and serve it.\n\n\
+                       Users and TLS keys (users and tls in the store) are not copied. \
+                       Content is verified on the way, unless the file system shares its \
+                       blocks; damaged content is reported and skipped. Nothing is removed \
+                       from the copy: run `kubepkg mirror gc` on it for that.\n\n\
+                       Example:\n  kubepkg mirror backup --store /srv/mirror \
                        /mnt/backup/mirror"
 )]
 pub struct Arguments {
@@ -39,7 +38,7 @@ pub struct Arguments {
     /// The mirror's store on this host
     #[arg(long, value_name = "DIR")]
     pub store: PathBuf,
-    /// How many threads copy [default: one for each core]
+    /// Copy with this many threads [default: one for each core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=16))]
     pub jobs: Option<u16>,
     /// Form of the answer.

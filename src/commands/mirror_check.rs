@@ -21,32 +21,30 @@ use crate::units::{count, parse_size, size, span};
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror check --store /srv/mirror",
-    after_long_help = "Reads every file of the store once and compares it with the digest it is \
-                       named by, follows all names, and reads all records. It may run beside a \
-                       server and pushes. Content is read around the page cache, so what nodes \
-                       pull stays in memory. Each finding says the file, who suffers and what to \
-                       do; the exit code is 1 when anything is wrong. Content that no name leads \
-                       to is no fault: collection takes it.\n\nWithout --repair nothing is \
-                       written. With it damaged content is moved to the folder quarantine/ and \
-                       counts as not here: nodes get \"not found\" instead of wrong bytes, and a \
-                       push or an import that carries it brings it back. Damaged files of names are \
-                       made anew from the commit records, repository files from the content. \
-                       Nothing is thrown away, and a second run finds what is still to be \
-                       brought. In a bucket records and content are read from its server; --repair \
-                       gives damaged content up, for all mirrors on it.\n\nExample:\n  kubepkg mirror check --store /srv/mirror --repair \
+    after_long_help = "Verify every file against its digest, and check all names and commit \
+                       records. Each finding names the file, the affected images and the \
+                       remedy. The exit code is 1 if anything is wrong. Unreferenced content \
+                       is not a fault. The check can run while the store is served, and it \
+                       bypasses the page cache.\n\n\
+                       Only --repair writes. It moves damaged content to quarantine/, so \
+                       clients get 404 instead of wrong bytes until a push or import restores \
+                       it. It rebuilds damaged name files from the commit records, and \
+                       repository files from the content. In a bucket, --repair marks damaged \
+                       content as missing for all mirrors.\n\n\
+                       Example:\n  kubepkg mirror check --store /srv/mirror --repair \
                        --limit-rate 50MiB"
 )]
 pub struct Arguments {
     /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
-    /// Set damaged content aside and mend what can be mended
+    /// Quarantine damaged content and rebuild damaged metadata
     #[arg(long)]
     pub repair: bool,
-    /// How many threads hash [default: one for each core]
+    /// Hash with this many threads [default: one for each core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
     pub jobs: Option<u16>,
-    /// Read at most so much in a second, e.g. 50MiB
+    /// Read at most this much per second, e.g. 50MiB
     #[arg(long, value_name = "BYTES", value_parser = parse_size)]
     pub limit_rate: Option<u64>,
     /// Form of the answer.

@@ -25,15 +25,15 @@ use crate::units::{count, size, span};
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror copy --store /srv/mirror docker.io/library/busybox:1.36 site.example/tools/busybox",
-    after_long_help = "Brings an image with its platforms, layers and everything that is about it \
-                       (signatures, SBOMs) into another repository of the same store. No bytes are \
-                       copied and no digest changes. The tag is that of SOURCE where the \
-                       destination names none; one that points at something else is moved with \
-                       --force only. A second run finds nothing to do.\n\nWith --from and --to \
-                       a whole store is copied from a folder into a bucket: content, names, \
-                       repository files and what was accepted; not the records of earlier \
-                       imports. Stop pushes into the folder before. An interrupted copy is \
-                       simply run again.\n\nExample:\n  kubepkg \
+    after_long_help = "Copy an image with its platforms, layers and referrers (signatures, \
+                       SBOMs) to another repository of the same store. No bytes are copied \
+                       and no digest changes. The tag defaults to that of SOURCE. Moving an \
+                       existing tag needs --force.\n\n\
+                       With --from and --to, copy a whole store from a folder into a bucket: \
+                       content, names, repository files and trust records, but not the import \
+                       receipts. Stop pushes to the folder first. Run the command again to \
+                       resume it.\n\n\
+                       Example:\n  kubepkg \
                        mirror copy --store /srv/mirror docker.io/library/busybox:1.36 \
                        site.example/tools/busybox:stable\n  kubepkg mirror copy --from /srv/mirror \
                        --to s3://mirror/site-a"

@@ -18,32 +18,32 @@ use crate::units::{count, parse_duration_or_zero, size, span};
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror gc --store /srv/mirror --dry-run",
-    after_long_help = "Finds content that no name leads to, and names that no tag, index, \
-                       signature, import to go back to, upload or push needs. What one run finds \
-                       is removed by a later one, when the store was served for the grace in \
-                       between and nobody asked for it meanwhile. So nothing goes that a client \
-                       was told is here and that it is about to use. A manifest that was pushed by \
-                       its digest alone stays, because a Deployment may name it so; --untagged \
-                       takes it too.\n\nIn a bucket it is the same, but the \
-                       grace is counted by clocks, whether a mirror is served or not, and no mirror is \
-                       asked to do it: give with --grace what the mirrors on it have as \
-                       gcGrace.\n\nA running server does the same every 6 hours (mirror serve \
-                       --gc-every), and one on a folder is asked to do it now. Without one, serving time stands \
-                       still: --grace 0s, run twice, frees everything at once, and is safe when \
-                       nobody pushes.\n\nExample:\n  kubepkg mirror gc --store /srv/mirror"
+    after_long_help = "Free content that no tag, index, referrer, recent import or running \
+                       push needs. One run marks such content for deletion. A later run \
+                       deletes it if the grace period has passed and no client has requested \
+                       it. Untagged manifests stay unless --untagged is given, because a \
+                       Deployment may use their digests.\n\n\
+                       A running server collects every 6 hours (kubepkg mirror serve \
+                       --gc-every). For a store in a folder, this command asks that server to \
+                       collect now, and the grace period counts only the time the store is \
+                       served. Without a server, run the command twice with --grace 0s; that \
+                       is safe while nobody pushes.\n\n\
+                       For a store in a bucket, the command does the work itself and all time \
+                       counts. Set --grace to the gcGrace of the mirrors on that bucket.\n\n\
+                       Example:\n  kubepkg mirror gc --store /srv/mirror"
 )]
 pub struct Arguments {
     /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
-    /// Only show what would be done
+    /// Show what would be deleted, and change nothing
     #[arg(long)]
     pub dry_run: bool,
-    /// Also take manifests that no tag leads to
+    /// Also delete manifests that no tag leads to
     #[arg(long)]
     pub untagged: bool,
-    /// How long what is found stays, in time the store is served [default: that of the running
-    /// server, else 1h]; needed for a bucket, where all time counts
+    /// Wait this long between marking and deleting; required for a bucket [default: that of the
+    /// running server, else 1h]
     #[arg(long, value_name = "TIME", value_parser = parse_duration_or_zero)]
     pub grace: Option<Duration>,
     /// Form of the answer.

@@ -20,14 +20,13 @@ use crate::units::{parse_duration_or_zero, parse_size};
 /// Flags that say how a store is looked after while it is served.
 #[derive(Clone, Debug, clap::Args)]
 pub struct Keeping {
-    /// How often to collect what nothing needs any more; 0 for never
+    /// Collect garbage at this interval; 0 for never
     #[arg(long, value_name = "TIME", default_value = "6h", value_parser = parse_duration_or_zero)]
     pub gc_every: Duration,
-    /// How long what a collection found stays, in time the store is served, before a later one
-    /// removes it; longer than the longest push takes
+    /// Keep unreferenced content for this much serving time; choose more than the longest push
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_duration_or_zero)]
     pub gc_grace: Duration,
-    /// Read at most so much in a second to find damaged content; 0 for not at all; not of a bucket
+    /// Scrub this much per second to find damaged content; 0 for never; not for a bucket
     /// [default: 20MiB]
     #[arg(long, value_name = "BYTES", value_parser = parse_size)]
     pub scrub_rate: Option<u64>,

@@ -16,13 +16,12 @@ use crate::units::{count, size};
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror rm --store /srv/mirror --dry-run docker.io/library/busybox:1.36",
-    after_long_help = "Takes a tag out of its repository, with the manifests that only it leads \
-                       to, their layers and signatures; or a manifest by its digest. Refused is a \
-                       digest that an index lists or a tag points at, unless --force is given; \
-                       then the tags go too. Clients are told at once that it is not here; the \
-                       bytes stay until they are collected (mirror gc), and a push of the same \
-                       content in between needs no transfer. A running server and pushes are not \
-                       disturbed. A second run finds nothing.\n\nExample:\n  kubepkg mirror rm \
+    after_long_help = "Remove a tag with the manifests, layers and signatures that only it \
+                       uses, or remove a manifest by digest. A digest that an index lists or \
+                       a tag points at needs --force, which removes those tags too.\n\n\
+                       Clients get 404 at once; `kubepkg mirror gc` frees the bytes later. \
+                       The command works while the store is served.\n\n\
+                       Example:\n  kubepkg mirror rm \
                        --store /srv/mirror docker.io/library/busybox:1.36"
 )]
 pub struct Arguments {
@@ -32,7 +31,7 @@ pub struct Arguments {
     /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
-    /// Only show what would go
+    /// Show what would be removed, and change nothing
     #[arg(long)]
     pub dry_run: bool,
     /// Also remove what an index or a tag needs

@@ -19,11 +19,11 @@ use crate::units::{local_time, size};
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror stat --store /srv/mirror docker.io/library/busybox:1.36",
-    after_long_help = "Shows what a tag or digest is made of: platforms, layers, what is about it, \
-                       the package and the import that brought it, and what it weighs: \"own\" is \
-                       what would be freed without it, \"shared\" what other tags or repositories \
-                       need too. Without a reference it shows the whole store. Nothing is \
-                       changed.\n\nExample:\n  kubepkg mirror stat --store /srv/mirror"
+    after_long_help = "Show the platforms, layers and referrers of a tag or digest, the \
+                       package and import that brought it, and its size: \"own\" would be \
+                       freed without it, \"shared\" is also used by other tags or \
+                       repositories. Without a reference, show totals for the store.\n\n\
+                       Example:\n  kubepkg mirror stat --store /srv/mirror"
 )]
 pub struct Arguments {
     /// A tag or digest: `<host>/<path>:<tag>` or `<host>/<path>@<digest>`; the whole store when

@@ -17,11 +17,11 @@ use crate::printer::Printer;
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror tag --store /srv/mirror docker.io/library/busybox:1.36 stable",
-    after_long_help = "Lets NEWTAG point at what REFERENCE is, in the same repository. The new tag \
-                       belongs to nobody: unlike a tag that a signed package brought, a push may \
-                       move it. A tag that points at something else is moved with --force only. A \
-                       running server shows it at once; a second run finds nothing to \
-                       do.\n\nExample:\n  kubepkg mirror tag --store /srv/mirror \
+    after_long_help = "Point NEWTAG at REFERENCE in the same repository. The tag belongs to \
+                       no package: a push may move it, and `kubepkg mirror prune` keeps it. \
+                       Moving an existing tag needs --force. A running server shows the tag \
+                       at once.\n\n\
+                       Example:\n  kubepkg mirror tag --store /srv/mirror \
                        docker.io/library/busybox:1.36 stable"
 )]
 pub struct Arguments {

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use kubepkg_mirror::store::{FileStore, OpenMode};
-use kubepkg_mirror::wanted::{Tally, WantedTable};
+use kubepkg_mirror::wanted::{FLUSH, Tally, WantedTable};
 use serde_json::json;
 
 use super::{bucket_place, store_folder};
@@ -16,20 +16,21 @@ use crate::units::{count, local_time};
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg mirror wanted --store /srv/mirror",
-    after_long_help = "Lists the images that nodes and people asked for and that are not here, \
-                       those asked for last first: what the next bundle should bring. A running \
-                       server brings its counts into the store every 10 seconds. At most 10000 \
-                       references are kept, those asked for least recently go first; 16 clients of \
-                       each. Probes for signatures and referrers, for blobs and for names that \
-                       cannot exist are only counted. What was imported or pushed since leaves the \
-                       list. Nothing is changed.\n\nExample:\n  kubepkg mirror wanted --store \
+    after_long_help = "List the images that clients requested and the mirror does not have, \
+                       most recent first. Pass the list to `kubepkg bundle create --wanted`. \
+                       An image leaves the list when it is imported or pushed.\n\n\
+                       A running server writes its counts to the store every 10 seconds. The \
+                       store keeps the 10000 most recent references, with up to 16 clients \
+                       each. Requests for signatures, referrers, blobs and invalid names are \
+                       counted but not listed.\n\n\
+                       Example:\n  kubepkg mirror wanted --store \
                        /srv/mirror --references"
 )]
 pub struct Arguments {
     /// The mirror's store on this host
     #[arg(long, value_name = "DIR")]
     pub store: PathBuf,
-    /// Only the references, one a line, to be carried to where bundles are made
+    /// Print only the references, one per line
     #[arg(long, conflicts_with = "output")]
     pub references: bool,
     /// Form of the answer.
@@ -42,8 +43,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     bucket_place::refuse(
         &arguments.store,
         "mirror wanted",
-        "each mirror on a bucket counts for itself what was asked for in vain, and forgets it when it \
-         ends; how often that was says its /metrics",
+        "each mirror on a bucket counts missing images in memory; see its /metrics",
     )?;
     store_folder::must_be_found(&arguments.store)?;
     let wanted = interrupt::run(printer, "run the same command again", async {
@@ -85,7 +85,10 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
                 })
                 .collect();
             if rows.is_empty() {
-                printer.say("nothing that could be carried was asked for in vain");
+                printer.say(&format!(
+                    "no client has requested a missing image (counts arrive every {} s)",
+                    FLUSH.as_secs()
+                ));
             } else {
                 printer.answer(&table(&["REFERENCE", "TIMES", "LAST", "CLIENTS"], &rows))?;
             }
