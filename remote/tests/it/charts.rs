@@ -356,7 +356,7 @@ async fn a_long_index_comes_packed_and_the_next_address_is_tried() {
         .chart(&repository, "chart-1", "1.0.0.0")
         .await
         .unwrap_err();
-    assert!(error.to_string().contains("no version"), "{error}");
+    assert!(error.to_string().contains("exact version"), "{error}");
 }
 
 #[tokio::test]
