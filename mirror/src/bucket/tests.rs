@@ -517,27 +517,26 @@ async fn what_one_saw_before_the_other_removed_it_has_to_be_brought_again() {
 async fn collection_on_one_while_the_other_pushes_loses_nothing() {
     let bucket = Bucket::in_memory().unwrap();
     let (one, two) = (open(&bucket).await, open(&bucket).await);
-    let removed = Arc::new(AtomicUsize::new(0));
-    let over = Arc::new(AtomicBool::new(false));
-    let collecting = tokio::spawn({
-        let (over, removed) = (Arc::clone(&over), Arc::clone(&removed));
-        async move {
-            while !over.load(Ordering::SeqCst) {
-                let collecting = Collecting {
-                    grace: NOW,
-                    ..Collecting::new(Time::now())
-                };
-                let collected = one.collect(collecting).await.unwrap();
-                let contents = collected.map_or(0, |collected| collected.removed.contents);
-                removed.fetch_add(usize::try_from(contents).unwrap(), Ordering::SeqCst);
-            }
+    let collect = || {
+        let one = one.clone();
+        let collecting = Collecting {
+            grace: NOW,
+            ..Collecting::new(Time::now())
+        };
+        tokio::spawn(async move { one.collect(collecting).await.unwrap() })
+    };
+    let mut collecting = collect();
+    let (mut round, mut again, mut removed) = (0, 0, 0);
+    while removed < 300 {
+        assert!(round < 10_000, "nothing is collected");
+        // each collection races five pushes: without a limit they could starve it
+        if round % 5 == 4 {
+            let collected = collecting.await.unwrap();
+            removed += collected.map_or(0, |collected| collected.removed.contents);
+            collecting = collect();
         }
-    });
-    let (mut round, mut again) = (0, 0);
-    while removed.load(Ordering::SeqCst) < 300 {
-        assert!(round < 1_000_000, "nothing is collected");
-        // the same contents come and go
-        let text = format!("{{\"n\":{}}}", round % 200);
+        // content is pushed again at about the time it is deleted
+        let text = format!("{{\"n\":{}}}", round % 12);
         let digest = Digest::sha256(&text);
         round += 1;
         loop {
@@ -565,7 +564,6 @@ async fn collection_on_one_while_the_other_pushes_loses_nothing() {
         };
         commit(&two, vec![untagged, gone]).await;
     }
-    over.store(true, Ordering::SeqCst);
     collecting.await.unwrap();
     println!("{round} pushes, {again} contents brought again");
 }
