@@ -303,13 +303,7 @@ impl<'de> Deserialize<'de> for WantedTable {
 
 /// Whether a target is a tag of the forms signatures and referrers have.
 pub(super) fn is_signature(target: &Target) -> bool {
-    matches!(target, Target::Tag(tag) if is_signature_tag(tag.as_str()))
-}
-
-/// `sha256-<64 hex>`, with or without an ending such as `.sig`: the tag schema of referrers,
-/// and cosign's tags.
-pub(crate) fn is_signature_tag(tag: &str) -> bool {
-    DigestTag::parse(tag).is_some()
+    matches!(target, Target::Tag(tag) if DigestTag::parse(tag.as_str()).is_some())
 }
 
 #[cfg(test)]
