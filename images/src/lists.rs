@@ -120,15 +120,17 @@ pub struct ListedChart {
 /// Reads a list. `name` is what the file is called in errors. Everything that is wrong with it
 /// is told at once, up to a bound.
 pub fn read(text: &[u8], name: &str) -> Result<List, ListError> {
-    let mut gather = Gather::default();
-    let form = match text::decode(text) {
-        Ok(text) => forms(&text, &mut gather),
-        Err(fault) => {
-            gather.push(fault);
-            None
-        }
+    let only = |fault| ListError {
+        name: name.to_owned(),
+        faults: vec![fault],
+        more: 0,
     };
-    gather.finish(form, name)
+    let text = text::decode(text).map_err(only)?;
+    let mut gather = Gather::default();
+    let form = forms(&text, &mut gather);
+    gather
+        .finish(form, name)
+        .map_err(|error| text::common_mistake(&text).map_or(error, only))
 }
 
 /// Reads a text by the form it has; `None` where it has none, and that is told.

@@ -280,7 +280,7 @@ fn bare(root: &Node<'_>) -> Option<Form> {
             // not each object runs images
             Some(Value::Map(_)) => items
                 .iter()
-                .any(|item| child(item, "image").is_some())
+                .any(helm_images::is_item)
                 .then_some(Form::HelmImages),
             Some(Value::List(_)) => None,
             _ => Some(Form::Strings),

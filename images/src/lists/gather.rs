@@ -170,7 +170,7 @@ impl Gather {
     }
 
     /// Something that is wrong.
-    pub(super) fn push(&mut self, fault: Fault) {
+    fn push(&mut self, fault: Fault) {
         match self.faults.len() < MAX_FAULTS {
             // a member may be looked at twice
             true if self.faults.contains(&fault) => {}

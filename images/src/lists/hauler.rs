@@ -1,9 +1,9 @@
 //! Hauler's manifests: documents of kind `Images` and `Charts`.
 //!
-//! An image without a registry is Docker Hub's, or that of the registry the annotation
-//! `hauler.dev/registry` of its document names; the registry then stands before the name as it
-//! is, without `library/`. A platform of the image counts before the one of the annotation. Keys
-//! and identities that Hauler would check signatures with are not used here, and noted.
+//! An image without a registry comes from Docker Hub, or from the registry in the document's
+//! `hauler.dev/registry` annotation. Hauler keeps Docker Hub's `library/` when it moves an image
+//! there. An image's own platform overrides the annotation's. Keys and identities for Hauler's
+//! signature checks are not used; the list's notes say so.
 
 use kubepkg_core::reference::{canonical_host, is_host};
 use kubepkg_core::yaml::{Node, Value};
@@ -212,7 +212,8 @@ fn read_image(reader: &mut Reader<'_>, image: &Node<'_>, annotated: &Annotated<'
         .is_some_and(|(first, _)| is_host(first));
     match annotated.registry {
         Some(registry) if !has_host && !name.is_empty() => {
-            let name = format!("{registry}/{name}");
+            let library = if name.contains('/') { "" } else { "library/" };
+            let name = format!("{registry}/{library}{name}");
             reader.gather.image(line, &name, platform);
         }
         _ => reader.gather.image(line, name, platform),

@@ -21,9 +21,8 @@ pub(super) fn read(reader: &mut Reader<'_>, root: &Node<'_>) {
         return;
     };
     for image in reader.list(mirror, "additionalImages") {
-        let line = reader.line(image);
         match reader.text(image, "name") {
-            Some(name) => reader.gather.image(line, name, None),
+            Some(name) => read_image(reader, image, name),
             None if reader.member(image, "name").is_none() => {
                 reader.fault(image, "the image has no name", "write name: and the image");
             }
@@ -59,6 +58,22 @@ pub(super) fn read(reader: &mut Reader<'_>, root: &Node<'_>) {
             && let Some(node) = reader.member(mirror, member)
         {
             reader.note(node, what);
+        }
+    }
+}
+
+/// Lists an image once for each of its platforms.
+fn read_image(reader: &mut Reader<'_>, image: &Node<'_>, name: &str) {
+    let line = reader.line(image);
+    let platforms = reader.list(image, "platforms");
+    if platforms.is_empty() {
+        reader.gather.image(line, name, None);
+    }
+    for node in platforms {
+        let parts = ["os", "architecture"].map(|part| reader.text(node, part).unwrap_or_default());
+        let (platform, platform_line) = (parts.join("/"), reader.line(node));
+        if reader.gather.is_platform(platform_line, &platform) {
+            reader.gather.image(line, name, Some(&platform));
         }
     }
 }

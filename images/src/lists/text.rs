@@ -1,59 +1,82 @@
-//! From bytes to text, and how a text begins.
+//! A list as text: decoding, the first look at its form, and common mistakes of a whole file.
 
 use std::borrow::Cow;
+
+use kubepkg_core::text::{self, TextError};
 
 use super::MAX_BYTES;
 use super::error::Fault;
 use super::looks::is_member;
 
-/// The text of a list: UTF-8, or UTF-16 with a byte order mark, as Windows writes what a command
-/// prints into a file. The mark is taken away.
+/// Decodes a list, and refuses one that is too large or has terminal colours.
 pub(super) fn decode(bytes: &[u8]) -> Result<Cow<'_, str>, Fault> {
-    let whole = |what: &str, advice: &str| Fault {
-        line: None,
-        what: what.to_owned(),
-        advice: advice.to_owned(),
-    };
     if bytes.len() > MAX_BYTES {
-        return Err(whole(
-            &format!("the list is larger than {MAX_BYTES} bytes"),
-            "give the list itself, not what it names; split it if it is that long",
-        ));
+        return Err(Fault {
+            line: None,
+            what: format!("the list is larger than {MAX_BYTES} bytes"),
+            advice: "give a list of image names, not an archive; split a longer list".to_owned(),
+        });
     }
-    let text = match bytes {
-        [0xFF, 0xFE, rest @ ..] => wide(rest, u16::from_le_bytes),
-        [0xFE, 0xFF, rest @ ..] => wide(rest, u16::from_be_bytes),
-        _ => str::from_utf8(bytes).ok().map(Cow::Borrowed),
-    };
-    let text = text.ok_or_else(|| {
-        whole(
-            "the list is no text in UTF-8",
-            "save the list as UTF-8; archives of images are not read here",
+    let text = text::decode(bytes).map_err(|error| {
+        let what = match error {
+            TextError::Nul { .. } => "there is a NUL byte, as in UTF-16 and binary files",
+            _ => "the list is not UTF-8 text",
+        };
+        fault(
+            error.line(),
+            what,
+            "save the list as UTF-8; image archives cannot be read",
         )
     })?;
-    // a file put together of files has marks within, too; the first ones say nothing
-    let text = match text {
-        Cow::Borrowed(text) => Cow::Borrowed(text.trim_start_matches('\u{FEFF}')),
-        Cow::Owned(text) => Cow::Owned(text.trim_start_matches('\u{FEFF}').to_owned()),
-    };
-    match text.find(['\u{1b}', '\0']) {
-        None => Ok(text),
-        Some(at) => Err(Fault {
-            line: Some(1 + text[..at].matches('\n').count()),
-            what: "a control character of terminals stands here".to_owned(),
-            advice: "write the list without colours (helm images: --no-color)".to_owned(),
-        }),
+    if let Some((line, _)) = lines(&text).find(|(_, line)| line.contains('\u{1b}')) {
+        return Err(fault(
+            line,
+            "a control character starts a terminal escape sequence",
+            "write the list without colours (helm images: --no-color)",
+        ));
+    }
+    Ok(text)
+}
+
+/// The one cause behind the faults of a refused list, if it is a well-known one.
+pub(super) fn common_mistake(text: &str) -> Option<Fault> {
+    let (first_number, first) = content(text).next()?;
+    // An indented fence further down may be part of a YAML block scalar.
+    let mut candidates = std::iter::once((first_number, first)).chain(lines(text));
+    if let Some((line, _)) =
+        candidates.find(|(_, line)| line.starts_with("```") || line.starts_with("~~~"))
+    {
+        return Some(fault(
+            line,
+            "this is a Markdown fence",
+            "keep only the lines between the fences",
+        ));
+    }
+    let has_image_key = |line: &str| line.split_whitespace().any(|word| word.ends_with("image:"));
+    let is_grep_output = content(text).all(|(_, line)| line.contains("image:"))
+        && content(text).any(|(_, line)| has_image_key(line));
+    is_grep_output.then(|| {
+        fault(
+            first_number,
+            "this looks like the output of `grep image:`, not like a list of images",
+            "write the list with kubepkg images CHART -o images, which also finds images that grep misses",
+        )
+    })
+}
+
+fn fault(line: usize, what: &str, advice: &str) -> Fault {
+    Fault {
+        line: Some(line),
+        what: what.to_owned(),
+        advice: advice.to_owned(),
     }
 }
 
-fn wide(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<Cow<'static, str>> {
-    let units = bytes.chunks(2).map(|pair| match pair {
-        [a, b] => unit([*a, *b]),
-        // half a unit: a lone surrogate is refused
-        _ => 0xD800,
-    });
-    let text: Result<String, _> = char::decode_utf16(units).collect();
-    text.ok().map(Cow::Owned)
+/// The trimmed lines that are neither empty nor comments, with their numbers.
+fn content(text: &str) -> impl Iterator<Item = (usize, &str)> {
+    lines(text)
+        .map(|(number, line)| (number, line.trim()))
+        .filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
 }
 
 /// What a text begins with.
@@ -71,8 +94,7 @@ pub(super) enum Begins {
 
 /// What the first line begins with that is neither empty nor a comment.
 pub(super) fn begins(text: &str) -> Begins {
-    let mut lines = text.lines().map(str::trim);
-    let Some(line) = lines.find(|line| !line.is_empty() && !line.starts_with('#')) else {
+    let Some((_, line)) = content(text).next() else {
         return Begins::Nothing;
     };
     let word = line.split(char::is_whitespace).next().unwrap_or_default();

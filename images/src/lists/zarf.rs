@@ -57,11 +57,12 @@ fn read_component(reader: &mut Reader<'_>, component: &Node<'_>, package: Option
         let what = format!("the component {} is imported from elsewhere", brief(name));
         reader.fault(import, what, ZARF_RENDERED);
     }
-    // the older and the newer spelling
+    // v1alpha1 has `only`; v1beta1 has `selector`, and had `target` in its drafts.
     let only = reader.map(component, "only");
     let target = reader.map(component, "target");
+    let selector = reader.map(component, "selector");
     let mut own = None;
-    for place in [only, target].into_iter().flatten() {
+    for place in [only, selector, target].into_iter().flatten() {
         if let Some(flavor) = reader.text(place, "flavor").filter(|text| !text.is_empty()) {
             let what = format!(
                 "the component {} is for the flavor {} alone, and is taken all the same",
@@ -141,13 +142,27 @@ fn read_chart(reader: &mut Reader<'_>, chart: &Node<'_>) {
     let helm = reader.map(chart, "helmRepository");
     let oci = reader.map(chart, "oci");
     let place = helm.or(oci).unwrap_or(chart);
-    let version = match reader.member(place, "version") {
+    let reference = oci.and_then(|oci| reader.map(oci, "ref"));
+    if let Some(reference) = reference
+        && reader.says(reference, "digest")
+    {
+        let what = format!(
+            "the chart {} is pinned by digest, but charts are carried by version",
+            brief(name)
+        );
+        return reader.fault(reference, what, "replace ref.digest with ref.tag");
+    }
+    let tag = reference.and_then(|reference| reader.member(reference, "tag"));
+    let version = match tag.or_else(|| reader.member(place, "version")) {
         None => None,
         Some(version) => match reader.as_text(version, "version") {
-            Some(text) => Some(text),
+            // In a tag, Helm writes a version's `+` as `_`.
+            Some(text) if tag.is_some() => Some(text.replace('_', "+")),
+            Some(text) => Some(text.to_owned()),
             None => return,
         },
     };
+    let version = version.as_deref();
     let Some(url) = reader.text(place, "url").map(str::trim) else {
         let what = format!("the chart {} has neither url nor localPath", brief(name));
         return reader.fault(chart, what, "name the repository of the chart as url");

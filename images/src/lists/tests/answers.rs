@@ -48,7 +48,10 @@ fn answers_of_helm_images() {
         fault("- image: [nginx]\n  namespace: x\n"),
         "line 2: helm images writes no member \"namespace\""
     );
-    assert_eq!(fault("- image: nginx\n"), "line 1: image is no list");
+    assert_eq!(
+        fault("- image: nginx\n  kind: Pod\n"),
+        "line 1: image is no list"
+    );
     assert_eq!(
         fault("- image: [nginx]\n- b\n"),
         "line 2: this is no object of helm images"
@@ -206,4 +209,34 @@ mirror:
         fault(&config("archiveSize: 4\n")),
         "the list names no image"
     );
+}
+
+#[test]
+fn helm_images_all_nests_images_under_releases() {
+    let text = "\
+- images_from_release:
+  - {kind: Deployment, name: web, image: [nginx]}
+  name_space: default
+- images_from_release: [busybox]
+  name_space: tools
+";
+    assert_eq!(images(&taken(text)), [("nginx", 2), ("busybox", 4)]);
+}
+
+#[test]
+fn additional_images_of_oc_mirror_have_platforms() {
+    let text = "\
+apiVersion: mirror.openshift.io/v2alpha1
+kind: ImageSetConfiguration
+mirror:
+  additionalImages:
+  - name: quay.io/a/b:1
+    platforms:
+    - {os: linux, architecture: amd64}
+    - {os: linux, architecture: arm64}
+";
+    let list = taken(text);
+    let platforms: Vec<_> = list.images.iter().map(|i| i.platform.as_deref()).collect();
+    assert_eq!(platforms, [Some("linux/amd64"), Some("linux/arm64")]);
+    assert!(fault(&text.replace(", architecture: arm64", "")).starts_with("line 8: "));
 }

@@ -129,13 +129,45 @@ fn texts_of_windows_are_read_and_bytes_are_not() {
         b"\x1f\x8b\x08\0\0",
     ] {
         let error = read(bytes, "l").unwrap_err();
-        assert_eq!(error.to_string(), "the list is no text in UTF-8: l");
+        assert!(error.to_string().contains("not UTF-8 text"), "{error}");
     }
-    let error = read(b"nginx\nb\0\n", "l").unwrap_err();
-    assert!(
-        error.to_string().starts_with("line 2: a control character"),
-        "{error}"
-    );
+    for bytes in [&b"nginx\nb\0\n"[..], &little[2..], &big[2..]] {
+        let fault = read(bytes, "l").unwrap_err().faults.remove(0);
+        assert!(fault.what.contains("NUL"), "{fault}");
+        assert!(fault.advice.starts_with("save the list as UTF-8"));
+    }
+    let joined = taken("\u{FEFF}nginx\r\u{FEFF}busybox\r");
+    assert_eq!(images(&joined), [("nginx", 1), ("busybox", 2)]);
+}
+
+#[test]
+fn a_markdown_fence_is_the_only_fault() {
+    for (text, line) in [
+        ("```yaml\n- nginx\n- busybox\n```\n", 1),
+        ("  ~~~\n  nginx\n  ~~~\n", 1),
+        ("Our images:\n\n```\nnginx\n```\n", 3),
+        ("nginx\n```\n", 2),
+    ] {
+        assert_eq!(
+            fault(text),
+            format!("line {line}: this is a Markdown fence")
+        );
+    }
+}
+
+#[test]
+fn the_output_of_grep_points_to_the_images_command() {
+    for text in [
+        "          image: \"a:1\"\n      - image: b:2\n",
+        "  image: a:1\n  image: b:2\n",
+        "- image: a:1\n",
+        "web.yaml:12:    image: a:1\n",
+    ] {
+        let faults = read(text.as_bytes(), "l").unwrap_err().faults;
+        assert_eq!(faults.len(), 1, "{text}");
+        assert!(faults[0].advice.contains("kubepkg images CHART -o images"));
+    }
+    assert!(fault("quay.io/A/image:1\n").contains("lower-case"));
 }
 
 #[test]

@@ -57,8 +57,8 @@ fn images_and_charts_with_what_annotations_say() {
     assert_eq!(
         images(&list),
         [
-            ("registry.example:5000/busybox", 12),
-            ("registry.example:5000/busybox:stable", 13),
+            ("registry.example:5000/library/busybox", 12),
+            ("registry.example:5000/library/busybox:stable", 13),
             (distroless.as_str(), 15),
             ("ghcr.io/a/signed:1", 17),
             ("neuvector/scanner", 28)
@@ -214,4 +214,10 @@ fn what_cannot_be_taken_is_refused_with_its_line() {
         );
         assert!(!told.contains("secret"));
     }
+}
+
+#[test]
+fn only_official_images_get_library_under_the_annotated_registry() {
+    let list = taken(&MANIFEST.replace("busybox:stable", "team/app:1"));
+    assert_eq!(list.images[1].reference, "registry.example:5000/team/app:1");
 }

@@ -167,3 +167,27 @@ fn what_zarf_would_fill_in_is_refused_with_its_line() {
         "line 1: \"zarf.dev/v9\" is not known"
     );
 }
+
+#[test]
+fn v1beta1_has_selectors_and_oci_references() {
+    let text = "\
+apiVersion: zarf.dev/v1beta1
+kind: ZarfPackageConfig
+components:
+- name: a
+  selector: {architecture: arm64, flavor: slim}
+  images: [{name: nginx}]
+  charts:
+  - name: web
+    oci: {url: oci://x.example/charts/web, ref: {tag: 6.4.0_up1}}
+";
+    let list = taken(text);
+    assert_eq!(list.images[0].platform.as_deref(), Some("linux/arm64"));
+    assert!(list.notes[0].contains("slim"), "{:?}", list.notes);
+    assert_eq!(
+        list.charts,
+        [chart("oci://x.example/charts", "web", Some("6.4.0+up1"), 8)]
+    );
+    let pinned = text.replace("tag: 6.4.0_up1", &format!("digest: '{D}'"));
+    assert!(fault(&pinned).starts_with("line 9: the chart \"web\" is pinned by digest"));
+}
