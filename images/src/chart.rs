@@ -2,7 +2,6 @@
 
 mod read;
 
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::path::Path;
 
@@ -13,6 +12,7 @@ use serde_json::Value as Json;
 
 use crate::documents::LIMITS;
 use crate::error::Error;
+use crate::template::without_comments;
 
 pub use read::{MAX_FILE, MAX_FILES, MAX_TREE};
 
@@ -138,16 +138,30 @@ impl Chart {
         &self.files
     }
 
-    /// Its templates, named as Helm names them, with their text.
-    pub(crate) fn own_templates(&self) -> impl Iterator<Item = (String, Cow<'_, str>)> {
+    /// Whether it or a sub-chart has a template that renders manifests. Helpers and notes do not.
+    pub fn has_templates(&self) -> bool {
+        let renders = |path: &String| {
+            let name = path.rsplit('/').next().unwrap_or_default();
+            path.starts_with("templates/") && !name.starts_with(['_', '.']) && name != "NOTES.txt"
+        };
+        self.files.keys().any(renders) || self.subcharts.iter().any(Chart::has_templates)
+    }
+
+    /// Its templates, named as Helm names them, without their comments.
+    pub(crate) fn own_templates(&self) -> impl Iterator<Item = (String, String)> {
         let name = &self.metadata.name;
         let own = self.files.iter();
         let own = own.filter(|(path, _)| path.starts_with("templates/"));
-        own.map(move |(path, text)| (format!("{name}/{path}"), String::from_utf8_lossy(text)))
+        own.map(move |(path, text)| {
+            (
+                format!("{name}/{path}"),
+                without_comments(&String::from_utf8_lossy(text)),
+            )
+        })
     }
 
     /// Its templates and those of the charts in it.
-    pub(crate) fn templates(&self) -> Vec<(String, Cow<'_, str>)> {
+    pub(crate) fn templates(&self) -> Vec<(String, String)> {
         let name = &self.metadata.name;
         let inner = self.subcharts.iter().flat_map(Chart::templates);
         let inner = inner.map(|(path, text)| (format!("{name}/charts/{path}"), text));

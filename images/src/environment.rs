@@ -3,7 +3,7 @@
 use kubepkg_core::yaml::{Node, Value};
 
 use crate::found::How;
-use crate::plausible::{Expect, Verdict, judge};
+use crate::plausible::{Expect, Verdict, is_ambiguous, judge};
 use crate::rules::element;
 use crate::walk::{Walker, child};
 use crate::words;
@@ -33,9 +33,7 @@ pub(crate) fn variable(walker: &mut Walker<'_>, node: &Node<'_>, place: &str) ->
     let place = format!("{place}.value");
     if words::option(name) {
         values(walker, value, &place, How::Environment);
-    } else if let Verdict::Image(_) = judge(value, Expect::Anything, walker.rules) {
-        walker.image(value, &place, How::Environment);
-    } else {
+    } else if !unnamed(walker, value, &place, How::Environment) {
         // a whole document in a variable, or nothing
         walker.text(value, &place, "");
     }
@@ -66,6 +64,7 @@ pub(crate) fn values(walker: &mut Walker<'_>, text: &str, place: &str, how: How)
         match judge(value, expect, walker.rules) {
             Verdict::Image(_) => walker.image(value, place, how),
             Verdict::Perhaps(_) if !list => walker.image(value, place, How::Possible),
+            _ if is_ambiguous(value) => walker.image(value, place, How::Possible),
             _ => {}
         }
     }
@@ -126,8 +125,8 @@ pub(crate) fn arguments(walker: &mut Walker<'_>, items: &[Node<'_>], place: &str
             }
         } else if let Some(flag) = flag {
             flagged(walker, flag, text, &place);
-        } else if let Verdict::Image(_) = judge(text, Expect::Anything, walker.rules) {
-            walker.image(text, &place, How::Argument);
+        } else {
+            unnamed(walker, text, &place, How::Argument);
         }
     }
 }
@@ -150,15 +149,23 @@ fn flagged(walker: &mut Walker<'_>, flag: &str, value: &str, place: &str) {
             false => How::Argument,
         };
         values(walker, value, place, how);
-    } else if let Verdict::Image(_) = judge(value, Expect::Anything, walker.rules) {
-        walker.image(value, place, How::Argument);
-    } else if value.contains('=') {
-        // --set=image=…
-        let last = value.rsplit('=').next().unwrap_or_default();
-        if let Verdict::Image(_) = judge(last, Expect::Anything, walker.rules) {
-            walker.image(last, place, How::Argument);
+    } else {
+        // also --set=image=… and --sidecars=a,b
+        for item in value.split(',') {
+            let last = item.rsplit('=').next().unwrap_or_default();
+            unnamed(walker, last, place, How::Argument);
         }
     }
+}
+
+/// Reports a value whose name does not mention images, if it is or may be one. Returns whether it did.
+fn unnamed(walker: &mut Walker<'_>, value: &str, place: &str, how: How) -> bool {
+    match judge(value, Expect::Anything, walker.rules) {
+        Verdict::Image(_) => walker.image(value, place, how),
+        _ if is_ambiguous(value) => walker.image(value, place, How::Possible),
+        _ => return false,
+    }
+    true
 }
 
 fn has_version(value: &str) -> bool {
@@ -179,9 +186,7 @@ fn script(walker: &mut Walker<'_>, text: &str, place: &str) {
         {
             Some((flag, value)) => flagged(walker, flag, value, place),
             None => {
-                if let Verdict::Image(_) = judge(token, Expect::Anything, walker.rules) {
-                    walker.image(token, place, How::Argument);
-                }
+                unnamed(walker, token, place, How::Argument);
             }
         }
     }

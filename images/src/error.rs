@@ -35,6 +35,14 @@ pub enum Error {
         /// Helm's words.
         message: String,
     },
+    /// Helm cannot parse one of the given values files.
+    #[error("the values file is not valid: {message}")]
+    Values {
+        /// Its position in [`Options::values`](crate::helm::Options::values).
+        index: usize,
+        /// Helm's message.
+        message: String,
+    },
     /// Helm took longer than it may.
     #[error("Helm did not end within {seconds} s: {chart}")]
     TooLong {
@@ -142,7 +150,7 @@ impl Classify for Error {
 
     fn place(&self) -> Option<String> {
         match self {
-            Error::NoHelm { .. } => None,
+            Error::NoHelm { .. } | Error::Values { .. } => None,
             Error::Helm { program, .. } => Some(program.display().to_string()),
             Error::Render { chart, .. }
             | Error::TooLong { chart, .. }
@@ -163,6 +171,7 @@ impl Classify for Error {
             Error::Render { .. } => "give it the values it needs with --set KEY=VALUE or --values \
                                      FILE; kubepkg itself passes none"
                 .to_owned(),
+            Error::Values { .. } => "correct the file; it must be a YAML map of values".to_owned(),
             Error::Dependencies { chart, .. } => format!(
                 "nothing is fetched here; bring them into the chart: helm dependency build {chart}"
             ),

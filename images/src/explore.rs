@@ -48,10 +48,15 @@ pub struct Brought {
 pub fn settings(chart: &Chart, values: &Values, known: &[String]) -> Vec<Extra> {
     let mut switches = Vec::new();
     collect(values, &values.all, &mut Vec::new(), &mut switches);
+    let unset = values
+        .unset_switches
+        .iter()
+        .filter(|path| !values.is_off(path));
+    switches.extend(unset.map(|path| (path.clone(), false)));
     let rank = |(path, on): &(Vec<String>, bool)| {
         let last = path.last().map_or("", String::as_str);
         match (on, last) {
-            (false, "enabled" | "create" | "install" | "deploy") => 0,
+            (false, "enabled" | "enable" | "create" | "install" | "deploy") => 0,
             (false, _) => 1,
             (true, _) => 3,
         }

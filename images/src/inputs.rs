@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+use kubepkg_core::location::redacted;
 use serde::Serialize;
 use walkdir::WalkDir;
 
@@ -78,8 +79,8 @@ impl Wanted {
                 name,
                 version,
                 ..
-            } => format!("chart {name} {version} of {repository}"),
-            Wanted::File { url, .. } => url.clone(),
+            } => format!("chart {name} {version} of {}", redacted(repository)),
+            Wanted::File { url, .. } => redacted(url),
         }
     }
 
@@ -226,7 +227,8 @@ pub fn read_text(source: &str, from: impl Read) -> Result<String, Error> {
             "there are more than {MAX_MANIFESTS} bytes of manifests"
         )));
     }
-    String::from_utf8(bytes).map_err(|_| wrong("these manifests are not UTF-8 text".to_owned()))
+    let text = kubepkg_core::text::decode(&bytes).map_err(|error| wrong(error.to_string()))?;
+    Ok(text.into_owned())
 }
 
 fn ends_with(name: &str, ends: &[&str]) -> bool {
@@ -291,7 +293,7 @@ spec:
   sources:
     own: {dir: charts/web}
     upstream: {chart: {repository: 'https://charts.example.com', name: db, version: 1.2.3}}
-    operator: {url: 'https://example.com/operator.yaml', sha256: ab}
+    operator: {url: 'https://example.com/operator.yaml?token=secret', sha256: ab}
   package: {images: ['quay.io/a/listed:1']}
 ";
         file(root, "recipe.yaml", recipe);

@@ -30,6 +30,7 @@ mod rules;
 mod salvage;
 mod search;
 mod shape;
+mod template;
 mod values;
 mod walk;
 mod words;

@@ -50,6 +50,25 @@ const MOVING: &[&str] = &[
     "unstable", "testing",
 ];
 
+/// Words in the host names of private registries.
+const REGISTRY_WORDS: &[&str] = &[
+    "registry",
+    "reg",
+    "cr",
+    "docker",
+    "containers",
+    "images",
+    "oci",
+    "hub",
+    "mirror",
+    "harbor",
+    "quay",
+    "nexus",
+    "artifactory",
+    "jfrog",
+    "localhost",
+];
+
 /// Judges `text` in a place of which `expect` is known.
 pub fn judge(text: &str, expect: Expect, rules: &Rules) -> Verdict {
     let text = text.trim();
@@ -118,6 +137,17 @@ impl<'a> Parts<'a> {
                 digest,
             },
         }
+    }
+
+    /// An API (`example.com/v1:pods`), a path on a service, or a file with a line number.
+    fn is_lookalike(&self) -> bool {
+        let host = self.host.unwrap_or_default();
+        let last = self.path.rsplit('/').next().unwrap_or_default();
+        let is_source = last.ends_with(".go") || FILES.iter().any(|end| last.ends_with(end));
+        let is_service = host.ends_with(".svc") || host.contains(".svc.");
+        is_api_version(last)
+            || (is_service && !host.contains("registry"))
+            || (is_source && self.tag.is_some_and(all_digits))
     }
 
     fn is_file(&self) -> bool {
@@ -189,11 +219,33 @@ fn anywhere(image: &Reference, parts: &Parts<'_>, rules: &Rules) -> bool {
     if known {
         return true;
     }
-    // An API like monitoring.example.com/v1:prometheuses, a port, or a path with a line number.
-    let version =
+    let is_version =
         (tag.bytes().any(|b| b.is_ascii_digit()) && !all_digits(tag)) || MOVING.contains(&tag);
-    let last = parts.path.rsplit('/').next().unwrap_or_default();
-    version && !is_api_version(last) && !host.ends_with(".svc") && !host.contains(".svc.")
+    // `example.com/gpu:2` is a Kubernetes name with a value. Such names have only one slash.
+    let is_repository = parts.path.contains('/') || is_named_like_registry(host);
+    (is_version || is_repository) && !parts.is_lookalike()
+}
+
+/// Whether a text that [`Expect::Anything`] rejects may still be an image: `example.com/app:7`.
+pub(crate) fn is_ambiguous(text: &str) -> bool {
+    let parts = Parts::of(text);
+    // The effect of a taint is capitalised: `example.com/gpu:NoSchedule`.
+    let has_tag = parts
+        .tag
+        .is_some_and(|tag| !tag.starts_with(char::is_uppercase));
+    has_tag
+        && parts.host.is_some()
+        && has_letter(parts.path)
+        && !parts.is_lookalike()
+        && !text.contains("://")
+        && text.parse::<Reference>().is_ok()
+}
+
+fn is_named_like_registry(host: &str) -> bool {
+    host.contains(':')
+        || host
+            .split(['.', '-'])
+            .any(|word| REGISTRY_WORDS.contains(&word))
 }
 
 /// `v1`, `v1beta2`.
@@ -244,6 +296,10 @@ mod tests {
             "ghcr.io/cloudnative-pg/postgresql:16",
             "registry.example.com:5000/app:1.2",
             "my.example.com/team/app:main",
+            "build.example.com/team/app:20418",
+            "build.example.com/team/app:alpine",
+            "harbor.example.com/app:7",
+            "10.0.0.5:5000/app:7",
             "public.ecr.aws/x/y:latest",
             "123456789012.dkr.ecr.eu-west-1.amazonaws.com/app:7",
             &format!("registry.example.com/app@{D}"),
@@ -275,6 +331,8 @@ mod tests {
             "example.com/path:8080",
             "github.com/foo/bar@v1.2.3",
             "golang.org/x/net",
+            "k8s.io/client-go/rest/request.go:123",
+            "nvidia.com/gpu:1",
             "v1.2.3",
             "v1.2.3/foo:bar",
             "1.2.3.4/a:v1",

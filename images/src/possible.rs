@@ -314,6 +314,9 @@ image: busybox
 image: \"{{ .Values.image }}:{{ .Values.tag }}\"
 image: a/db:pg12-{{ .Values.version }}
 imagePullPolicy: Always
+{{- /* Example:
+image: quay.io/a/example:1
+*/ -}}
 ";
         let files = [
             ("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n"),

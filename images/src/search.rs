@@ -38,7 +38,7 @@ impl Search<'_> {
     /// the errors come beside it.
     ///
     /// # Errors
-    /// There are charts and no Helm.
+    /// There are charts and no Helm, or a values file is not valid.
     pub fn run(&self, inputs: Inputs, helm: Option<&Helm>) -> Result<(Report, Vec<Error>), Error> {
         let mut report = Report {
             outside: inputs.outside,
@@ -52,6 +52,9 @@ impl Search<'_> {
             let helm = helm.ok_or_else(|| Error::NoHelm { looked: Vec::new() })?;
             let scratch = self.scratch.join(n.to_string());
             if let Err(error) = self.chart(chart, helm, &scratch, &mut report) {
+                if matches!(error, Error::Values { .. }) {
+                    return Err(error);
+                }
                 report.failed.push(Failed {
                     chart: chart.origin.clone(),
                     why: error.words(),

@@ -1,12 +1,15 @@
 //! The values of a chart and all it includes, also of what is switched off: which images they
 //! name, and what switches them on.
 
+use std::collections::BTreeSet;
+
 use kubepkg_core::chart::Dependency;
 use kubepkg_core::yaml::go;
 use serde_json::Value as Json;
 
 use crate::chart::Chart;
 use crate::documents::LIMITS;
+use crate::template::tested_values;
 
 /// All values, and what the charts in them say.
 #[derive(Clone, Debug)]
@@ -14,6 +17,8 @@ pub struct Values {
     /// The values by their path from the chart that is rendered.
     pub all: Json,
     parts: Vec<Included>,
+    /// Switches that templates test and no value sets. They count as off.
+    pub(crate) unset_switches: BTreeSet<Vec<String>>,
 }
 
 /// A chart and the place of its values.
@@ -32,7 +37,13 @@ impl Values {
         let mut parts = Vec::new();
         let mut all = defaults(chart, &[], &mut parts);
         overlay(&mut all, effective);
-        Values { all, parts }
+        let mut unset_switches = tested_switches(chart, &[]);
+        unset_switches.retain(|path| get(&all, path).is_none_or(Json::is_null));
+        Values {
+            all,
+            parts,
+            unset_switches,
+        }
     }
 
     /// The application version of the chart that the value at `path` belongs to.
@@ -58,9 +69,10 @@ impl Values {
                 continue;
             };
             for name in SWITCHES {
-                if members.get(*name) == Some(&Json::Bool(false)) {
-                    let mut switch = path[..length].to_vec();
-                    switch.push((*name).to_owned());
+                let switch = [&path[..length], &[(*name).to_owned()]].concat();
+                if members.get(*name) == Some(&Json::Bool(false))
+                    || self.unset_switches.contains(&switch)
+                {
                     let setting = setting(&switch, true);
                     if !found.contains(&setting) {
                         found.push(setting);
@@ -129,6 +141,27 @@ impl Values {
 
 /// Names of members that switch on what stands beside them.
 const SWITCHES: &[&str] = &["enabled", "enable", "create", "install", "deploy", "use"];
+
+/// The switches that the templates of `chart` and its sub-charts test. Its values are at `at`.
+fn tested_switches(chart: &Chart, at: &[String]) -> BTreeSet<Vec<String>> {
+    let mut switches = BTreeSet::new();
+    for (_, text) in chart.own_templates() {
+        for path in tested_values(&text) {
+            if path.last().is_some_and(|name| SWITCHES.contains(name)) {
+                switches.insert(
+                    at.iter()
+                        .cloned()
+                        .chain(path.into_iter().map(str::to_owned))
+                        .collect(),
+                );
+            }
+        }
+    }
+    for (name, _, included) in inclusions(chart) {
+        switches.extend(tested_switches(included, &[at, &[name]].concat()));
+    }
+    switches
+}
 
 /// Where charts say which registry is used.
 const REGISTRIES: &[&[&str]] = &[
@@ -292,6 +325,7 @@ pub(crate) mod tests {
                 "mail": {"image": "x:1"},
                 "tags": {"post": false},
             }),
+            unset_switches: BTreeSet::new(),
             parts: vec![
                 part("db", &["db.enabled"], &[]),
                 part("mail", &["mail.none"], &["post"]),
@@ -308,6 +342,28 @@ pub(crate) mod tests {
         assert!(values.is_off(&path("db.metrics.enabled")));
         assert!(!values.is_off(&path("db.enabled")) && !values.is_off(&path("side.enabled")));
         assert_eq!(values.app_version(&path("db.metrics.image")), "db-version");
+    }
+
+    #[test]
+    fn a_switch_that_only_templates_name_is_offered_and_explored() {
+        let chart = Chart::for_tests(&[
+            ("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n"),
+            ("values.yaml", "reloader: {enabled: true, image: 'a/b:1'}"),
+            (
+                "templates/a.yaml",
+                "{{ if .Values.reloader.enable }}{{ end }}",
+            ),
+        ])
+        .unwrap();
+        let values = Values::of(&chart, &Json::Null);
+        assert_eq!(
+            values.switches_for(&path("reloader.image")),
+            ["reloader.enable=true"]
+        );
+        let settings = crate::explore::settings(&chart, &values, &[]);
+        assert_eq!(settings[0].flag(), "--set reloader.enable=true");
+        let set = Values::of(&chart, &json!({"reloader": {"enable": true}}));
+        assert!(set.switches_for(&path("reloader.image")).is_empty());
     }
 
     #[test]
@@ -335,6 +391,7 @@ pub(crate) mod tests {
     fn registries_are_found_where_charts_say_them() {
         let values = Values {
             all: json!({"imageRegistry": "quay.io", "imageNamespace": "jetstack", "sub": {"global": {"image": {"registry": "r.io"}}}}),
+            unset_switches: BTreeSet::new(),
             parts: Vec::new(),
         };
         assert_eq!(

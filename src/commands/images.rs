@@ -4,12 +4,14 @@ mod answer;
 mod fetch;
 mod pin;
 
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
+use kubepkg_core::text;
 use kubepkg_images::helm::{Helm, Options};
 use kubepkg_images::inputs::read_text;
-use kubepkg_images::{Inputs, Report, Rules, Search};
+use kubepkg_images::{Error, Inputs, Report, Rules, Search};
 
 use crate::cli::{Jobs, Reach};
 use crate::error::CommandError;
@@ -21,11 +23,10 @@ use crate::{interrupt, places};
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLE, after_long_help = LONG)]
 pub struct Arguments {
-    /// Charts (folder or .tgz), recipes, manifests, folders of them; - for manifests on stdin
+    /// Search these charts (folder or .tgz), recipes, manifests or folders; - reads manifests from stdin
     #[arg(value_name = "CHART|DIR|FILE|-", required = true)]
     pub inputs: Vec<PathBuf>,
-    /// Form of the answer on stdout; images is the block for a package, pinned by digest; with
-    /// json, errors are JSON on stderr too
+    /// Print in this format; with json, errors on stderr are JSON too
     #[arg(short, long, value_name = "FORM", default_value = "table")]
     pub output: Form,
     /// Render charts with the values in this file (repeatable)
@@ -34,30 +35,34 @@ pub struct Arguments {
     /// Render charts with this value (repeatable)
     #[arg(long, value_name = "KEY=VALUE")]
     pub set: Vec<String>,
-    /// Render charts with this value, which is text (repeatable)
+    /// Render charts with this string value (repeatable)
     #[arg(long, value_name = "KEY=VALUE")]
     pub set_string: Vec<String>,
-    /// Version of Kubernetes that charts are rendered for [default: Helm's]
+    /// Render charts for this Kubernetes version [default: Helm's]
     #[arg(long, value_name = "VERSION")]
     pub kube_version: Option<String>,
-    /// API that the cluster is taken to have (repeatable)
+    /// Render charts for a cluster that has this API (repeatable)
     #[arg(long, value_name = "GROUP/VERSION")]
     pub api_version: Vec<String>,
-    /// Namespace that charts are rendered for
+    /// Render charts for this namespace
     #[arg(long, value_name = "NAME")]
     pub namespace: Option<String>,
-    /// Name of the release that charts are rendered for
+    /// Render charts with this release name
     #[arg(long, value_name = "NAME")]
     pub release_name: Option<String>,
-    /// The Helm to use, 4.0.0 or newer [default: helm on PATH]
+    /// Use this Helm binary, 4.0.0 or newer [default: helm on PATH]
     #[arg(long, value_name = "FILE")]
     pub helm: Option<PathBuf>,
-    /// Also render charts with each boolean value turned over, and each word that templates compare a value with, one at a time
+    /// Find optional images by rendering charts again with one setting changed at a time
     #[arg(long)]
     pub explore: bool,
-    /// Fetch nothing that recipes and packages name, and leave tags in -o images
+    /// Do not fetch what recipes and packages name, and do not pin tags in -o images
     #[arg(long)]
     pub offline: bool,
+    /// Fetch through this mirror: images and OCI charts from any registry that holds them under
+    /// HOST/PATH; indexes and classic charts too if it is a kubepkg mirror
+    #[arg(long, value_name = "URL")]
+    pub mirror: Option<String>,
     /// How to reach others.
     #[command(flatten)]
     pub reach: Reach,
@@ -69,31 +74,29 @@ pub struct Arguments {
 /// Forms the answer can have.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Form {
-    /// For people.
+    /// A table for people
     Table,
-    /// For programs; only ever added to.
+    /// JSON for programs
     Json,
-    /// The `images:` block of a package.
+    /// The `images:` block of a package, pinned by digest
     Images,
 }
 
 const EXAMPLE: &str = "Example:\n  kubepkg images web-1.2.0.tgz --set metrics.enabled=true";
 
 const LONG: &str = "\
-Shows which images are run, where each is named and how that is known: container (a container or \
-image volume), listed (by a package), field (of a kind that is known, or called image), \
-environment, argument, annotation (of the chart), text (a whole reference somewhere else). Below \
-stand images that values name and nothing runs with these values, with what would include them.
+Lists each image with where and how it was found: container (a container or image volume), listed \
+(by a package), field (of a known kind, or named like an image), environment, argument, annotation \
+(of the chart) or text (a full reference anywhere else). A second table lists images that other \
+values may run, with the settings that include them.
 
-Charts are rendered by the real Helm, in a private copy with a private home and without network: \
-charts they include must be in them. Hooks, tests and definitions count. --explore renders once \
-for each boolean value turned over, each API templates ask for and each word they compare a value with, on all processors, and tells images that only appear then. A document that \
-cannot be read is told, and the exit code is 1.
+Helm renders a temporary copy of each chart, without network access and with limits on time, memory \
+and size. Dependencies must already be in the chart. Hooks, tests and CRDs are searched too. If a \
+document cannot be read, the command names it and exits with 1.
 
-Charts and files that a recipe or package names are fetched and compared with their digest; \
---offline leaves them out and says so. What is trusted: nothing in a chart; rendering is bounded in time, memory and size. What is written: \
-a temporary folder, removed at the end. With -o images registries are asked what each tag points \
-at now; --offline leaves that out. A second run gives the same, unless tags have moved.
+Charts and files that a recipe or package names are fetched and checked against their digests. With \
+-o images, each tag is resolved to its current digest. --offline skips both. A second run gives the \
+same result unless tags have moved.
 
 Example:
   kubepkg images web-1.2.0.tgz --set metrics.enabled=true
@@ -116,6 +119,12 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     };
     let mut inputs = read_inputs(&arguments.inputs)?;
     fetch::wanted(&arguments, &mut inputs, printer)?;
+    for chart in inputs.charts.iter().filter(|chart| !chart.has_templates()) {
+        printer.warn(&format!(
+            "{}: the chart has no templates, so it runs no images; check that it is complete",
+            text::one_line(&chart.origin)
+        ));
+    }
     let helm = match inputs.charts.is_empty() {
         true => None,
         false => Some(Helm::find(arguments.helm.as_deref(), &places::programs())?),
@@ -128,7 +137,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let folder = scratch.path().to_owned();
     let explore = arguments.explore;
     let again = "nothing was changed; run the same command again";
-    let (report, errors) = interrupt::run(printer, again, async move {
+    let result = interrupt::run(printer, again, async move {
         let work = tokio::task::spawn_blocking(move || {
             let search = Search {
                 rules: &Rules::built_in(),
@@ -138,7 +147,13 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
             };
             search.run(inputs, helm.as_ref())
         });
-        Ok(work.await??)
+        Ok(work.await?)
+    })?;
+    let (report, errors) = result.map_err(|error| match error {
+        Error::Values { index, .. } => CommandError::of(&error)
+            .at(arguments.values[index].display())
+            .into(),
+        error => anyhow::Error::from(error),
     })?;
     warn(&report, printer);
     let mut errors = errors.into_iter();
@@ -171,17 +186,15 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
 }
 
 fn answer(arguments: &Arguments, report: &Report, printer: &Printer) -> anyhow::Result<()> {
+    if report.images.is_empty() && report.failed.is_empty() && arguments.output != Form::Json {
+        printer.say("no image was found");
+    }
     match arguments.output {
         Form::Json => printer.answer_json(report),
-        Form::Table => {
-            if report.images.is_empty() {
-                printer.say("no image was found");
-            }
-            match answer::text(report) {
-                text if text.is_empty() => Ok(()),
-                text => printer.answer(&text),
-            }
-        }
+        Form::Table => match answer::text(report) {
+            text if text.is_empty() => Ok(()),
+            text => printer.answer(&text),
+        },
         Form::Images => {
             let images = match arguments.offline {
                 true => report.references().into_iter().collect(),
@@ -239,21 +252,14 @@ fn read_inputs(paths: &[PathBuf]) -> anyhow::Result<Inputs> {
 
 /// Values are read here: Helm would also fetch what looks like a URL.
 fn read_values(paths: &[PathBuf]) -> Result<Vec<Vec<u8>>, CommandError> {
-    use std::io::Read as _;
     let read = |path: &PathBuf| {
-        let failed = |error| CommandError::io("cannot read the values", error).at(path.display());
-        let mut bytes = Vec::new();
-        let file = std::fs::File::open(path).map_err(failed)?;
-        file.take(MAX_VALUES + 1)
-            .read_to_end(&mut bytes)
-            .map_err(failed)?;
-        match bytes.len() as u64 > MAX_VALUES {
-            true => Err(
-                CommandError::usage("this file is too large to be one of values")
-                    .at(path.display()),
-            ),
-            false => Ok(bytes),
-        }
+        let values = text::read_file(path, MAX_VALUES).map_err(|error| match error.kind() {
+            ErrorKind::FileTooLarge => CommandError::usage("cannot read the values").because(error),
+            _ => CommandError::io("cannot read the values", error),
+        });
+        values
+            .map(String::into_bytes)
+            .map_err(|error| error.at(path.display()))
     };
     paths.iter().map(read).collect()
 }

@@ -244,3 +244,54 @@ fn a_chart_is_rendered_with_nothing_of_the_users() {
         .fails(1, "db ~1")
         .says("helm dependency build web");
 }
+
+#[test]
+fn images_in_arguments_and_variables_are_found_with_any_tag() {
+    let scratch = Scratch::new();
+    let pod = "
+kind: Pod
+spec:
+  containers:
+  - args:
+    - --reloader=corp.example/team/a:20418
+    - --sidecars=corp.example/team/b:slim,corp.example/team/c:3
+    - --helper=corp.example/unsure:7
+    - --taint=corp.example/gpu:NoSchedule
+    env: [{name: HELPER, value: 'registry.example/d:4'}]
+";
+    scratch.write("pod.yaml", pod);
+    let report = scratch
+        .run(&["images", "pod.yaml", "-o", "json"])
+        .ok()
+        .json();
+    let images = |member: &str| -> Vec<&str> {
+        let entries = report[member].as_array().unwrap().iter();
+        entries
+            .map(|entry| entry["image"].as_str().unwrap())
+            .collect()
+    };
+    assert_eq!(
+        images("images"),
+        [
+            "corp.example/team/a:20418",
+            "corp.example/team/b:slim",
+            "corp.example/team/c:3",
+            "registry.example/d:4"
+        ]
+    );
+    assert_eq!(images("possible"), ["corp.example/unsure:7"]);
+}
+
+#[test]
+fn manifests_saved_by_powershell_are_read() {
+    let scratch = Scratch::new();
+    let text = format!("\u{FEFF}{}", DEPLOYMENT.replace('\n', "\r\n"));
+    let bytes: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    scratch.write("web.yaml", &bytes);
+    let table = scratch.run(&["images", "web.yaml"]).ok().stdout;
+    assert!(table.contains("quay.io/a/web:1"), "{table}");
+    scratch.write("web.yaml", &bytes[2..]);
+    scratch
+        .run(&["images", "web.yaml"])
+        .fails(3, "save the file as UTF-8");
+}

@@ -136,6 +136,14 @@ impl<'a> Renderer<'a> {
         if ended.status.success() {
             return Ok(rendered(ended.stdout, None));
         }
+        for (index, path) in self.values.iter().enumerate() {
+            if let Some((_, cause)) = ended.stderr.split_once(&format!("{}: ", path.display())) {
+                return Err(Error::Values {
+                    index,
+                    message: message(cause),
+                });
+            }
+        }
         // One bad document hides all others, unless Helm is asked for them.
         if ended.stderr.contains("YAML parse error") {
             let mut command = self.command(extra);
