@@ -7,27 +7,29 @@ use kubepkg_node_config::hosts::hosts_of_store;
 use kubepkg_node_config::{Error, Hosts, Mirror, OutFile, containerd, talos};
 
 /// The kinds there are, for messages.
-const KINDS: &str = "containerd, talos and ca.crt";
+const KINDS: &str = "containerd, talos, talos.tar and ca.crt";
 
-/// What the query may say.
+/// The query parameters.
 #[derive(Default)]
-struct Wishes {
+struct Parameters {
     mirror: Option<String>,
     node_ca: Option<String>,
     client_cert: Option<String>,
     client_key: Option<String>,
     others: Others,
+    talos_version: talos::Version,
 }
 
 /// The settings of the kind that is asked for.
 pub fn page(asked: &SettingsAsked<'_>) -> Result<SettingsFile, NoSettings> {
-    let wishes = wishes(asked.query)?;
+    let parameters = parameters(asked.query)?;
     if asked.path == "ca.crt" {
         return ca(asked);
     }
     let make = match asked.path {
         "containerd" => certs_d,
-        "talos" => patch,
+        "talos" => talos_patch,
+        "talos.tar" => talos_patches,
         other => {
             let other = kubepkg_core::error::shown(other);
             return Err(NoSettings::Unknown(format!(
@@ -35,16 +37,16 @@ pub fn page(asked: &SettingsAsked<'_>) -> Result<SettingsFile, NoSettings> {
             )));
         }
     };
-    let Some(url) = wishes.mirror.as_deref().or(asked.url) else {
+    let Some(url) = parameters.mirror.as_deref().or(asked.url) else {
         let why = "the request does not say under which address nodes reach this mirror; add \
                    ?mirror=URL";
         return Err(NoSettings::Refused(why.to_owned()));
     };
     let mut mirror = Mirror::new(url).map_err(refused)?;
-    if let Some(path) = &wishes.node_ca {
+    if let Some(path) = &parameters.node_ca {
         mirror = mirror.with_ca(path).map_err(refused)?;
     }
-    mirror = match (&wishes.client_cert, &wishes.client_key) {
+    mirror = match (&parameters.client_cert, &parameters.client_key) {
         (Some(certificate), Some(key)) => mirror.with_client(certificate, key).map_err(refused)?,
         (None, None) => mirror,
         _ => {
@@ -53,13 +55,13 @@ pub fn page(asked: &SettingsAsked<'_>) -> Result<SettingsFile, NoSettings> {
         }
     };
     // an address of somebody else is vouched for by somebody else
-    if let (Some(pem), true, None) = (asked.ca, mirror.has_tls(), &wishes.mirror) {
+    if let (Some(pem), true, None) = (asked.ca, mirror.has_tls(), &parameters.mirror) {
         mirror = mirror.carry_ca(pem).map_err(refused)?;
     }
     make(
         &mirror,
         &hosts_of_store(asked.names, asked.shown),
-        wishes.others,
+        &parameters,
     )
 }
 
@@ -80,25 +82,47 @@ fn ca(asked: &SettingsAsked<'_>) -> Result<SettingsFile, NoSettings> {
 }
 
 /// containerd's folder as a tar archive, to be unpacked where `config_path` points.
-fn certs_d(mirror: &Mirror, hosts: &Hosts, others: Others) -> Result<SettingsFile, NoSettings> {
-    let files = containerd::files(mirror, hosts, others).map_err(refused)?;
-    let bytes = archive(&files)
-        .map_err(|e| NoSettings::Refused(format!("the archive cannot be made: {e}")))?;
-    Ok(SettingsFile {
-        media_type: "application/x-tar",
-        file_name: "certs.d.tar",
-        bytes,
-    })
+fn certs_d(
+    mirror: &Mirror,
+    hosts: &Hosts,
+    parameters: &Parameters,
+) -> Result<SettingsFile, NoSettings> {
+    let files = containerd::files(mirror, hosts, parameters.others);
+    tar_file("certs.d.tar", &files.map_err(refused)?)
 }
 
-/// The patch for Talos.
-fn patch(mirror: &Mirror, hosts: &Hosts, _: Others) -> Result<SettingsFile, NoSettings> {
-    let files = talos::files(mirror, hosts).map_err(refused)?;
-    let text: String = files.into_iter().map(|file| file.content).collect();
+/// All patches for Talos as a tar archive.
+fn talos_patches(
+    mirror: &Mirror,
+    hosts: &Hosts,
+    parameters: &Parameters,
+) -> Result<SettingsFile, NoSettings> {
+    let patches = talos::patches(mirror, hosts, parameters.others, parameters.talos_version);
+    tar_file("talos.tar", &patches.map_err(refused)?)
+}
+
+/// Only the last patch, for a configuration that has no mirrors yet.
+fn talos_patch(
+    mirror: &Mirror,
+    hosts: &Hosts,
+    parameters: &Parameters,
+) -> Result<SettingsFile, NoSettings> {
+    let patches = talos::patches(mirror, hosts, parameters.others, parameters.talos_version);
+    let [.., settings] = patches.map_err(refused)?;
     Ok(SettingsFile {
         media_type: "application/yaml",
         file_name: "registry-mirrors.yaml",
-        bytes: text.into_bytes(),
+        bytes: settings.content.into_bytes(),
+    })
+}
+
+fn tar_file(file_name: &'static str, files: &[OutFile]) -> Result<SettingsFile, NoSettings> {
+    let bytes = archive(files)
+        .map_err(|error| NoSettings::Refused(format!("cannot create the archive: {error}")))?;
+    Ok(SettingsFile {
+        media_type: "application/x-tar",
+        file_name,
+        bytes,
     })
 }
 
@@ -115,28 +139,32 @@ fn archive(files: &[OutFile]) -> std::io::Result<Vec<u8>> {
     archive.into_inner()
 }
 
-fn wishes(query: &str) -> Result<Wishes, NoSettings> {
-    let mut wishes = Wishes::default();
+fn parameters(query: &str) -> Result<Parameters, NoSettings> {
+    let mut parameters = Parameters::default();
     for (key, value) in url::form_urlencoded::parse(query.as_bytes()) {
         match (&*key, &*value) {
-            ("mirror", _) => wishes.mirror = Some(value.into_owned()),
-            ("node-ca", _) => wishes.node_ca = Some(value.into_owned()),
-            ("client-cert", _) => wishes.client_cert = Some(value.into_owned()),
-            ("client-key", _) => wishes.client_key = Some(value.into_owned()),
-            ("catch-all", "true") => wishes.others = Others::ToTheMirror,
-            ("catch-all", "false") => wishes.others = Others::AsTheyAre,
+            ("mirror", _) => parameters.mirror = Some(value.into_owned()),
+            ("node-ca", _) => parameters.node_ca = Some(value.into_owned()),
+            ("client-cert", _) => parameters.client_cert = Some(value.into_owned()),
+            ("client-key", _) => parameters.client_key = Some(value.into_owned()),
+            ("catch-all", "true") => parameters.others = Others::ToTheMirror,
+            ("catch-all", "false") => parameters.others = Others::AsTheyAre,
+            ("talos-version", _) => {
+                let refuse = |why| NoSettings::Refused(format!("talos-version: {why}"));
+                parameters.talos_version = value.parse().map_err(refuse)?;
+            }
             // as containerd would send it
             ("ns", _) => {}
             _ => {
                 let key = kubepkg_core::error::shown(&key);
                 return Err(NoSettings::Refused(format!(
-                    "\"{key}\" says nothing here; there are mirror=URL, node-ca=PATH, \
-                     client-cert=PATH, client-key=PATH and catch-all=true"
+                    "invalid parameter \"{key}\"; use mirror=URL, node-ca=PATH, \
+                     client-cert=PATH, client-key=PATH, talos-version=VERSION or catch-all=true"
                 )));
             }
         }
     }
-    Ok(wishes)
+    Ok(parameters)
 }
 
 fn refused(error: Error) -> NoSettings {
@@ -160,7 +188,7 @@ mod tests {
     fn names() -> Names {
         let mut names = Names::default();
         let change = Change::Manifest {
-            repository: "docker.io/library/web".parse().unwrap(),
+            repository: "quay.io/library/web".parse().unwrap(),
             digest: Digest::sha256(b"x"),
             new: Some(ManifestEntry {
                 media_type: "application/vnd.oci.image.manifest.v1+json".into(),
@@ -192,10 +220,10 @@ mod tests {
         let mut archive = tar::Archive::new(&file.bytes[..]);
         let mut entries = archive.entries().unwrap();
         let mut entry = entries.next().unwrap().unwrap();
-        assert_eq!(&*entry.path_bytes(), b"docker.io/hosts.toml");
+        assert_eq!(&*entry.path_bytes(), b"quay.io/hosts.toml");
         let mut text = String::new();
         entry.read_to_string(&mut text).unwrap();
-        assert!(text.contains("http://mirror.lan:5000/v2/docker.io"));
+        assert!(text.contains("http://mirror.lan:5000/v2/quay.io"));
         assert!(entries.next().is_none());
 
         let client = "mirror=https://m&client-cert=/n.crt&client-key=/n.key";
@@ -208,7 +236,7 @@ mod tests {
 
         let file = ask("talos", "mirror=https://other.lan").unwrap();
         let text = String::from_utf8(file.bytes).unwrap();
-        assert!(text.contains("https://other.lan/v2/docker.io"));
+        assert!(text.contains("https://other.lan/v2/quay.io"));
     }
 
     #[test]
@@ -235,10 +263,10 @@ mod tests {
             .unwrap()
             .map(|entry| String::from_utf8(entry.unwrap().path_bytes().into()).unwrap())
             .collect();
-        assert_eq!(names, ["docker.io/hosts.toml", "kubepkg-mirror-ca.crt"]);
+        assert_eq!(names, ["quay.io/hosts.toml", "kubepkg-mirror-ca.crt"]);
         let text = String::from_utf8_lossy(&bytes).into_owned();
-        assert!(text.contains("ca = \"/etc/containerd/certs.d/kubepkg-mirror-ca.crt\""));
-        assert!(text.contains("https://mirror.lan:5000/v2/docker.io"));
+        assert!(text.contains("ca = \"../kubepkg-mirror-ca.crt\""));
+        assert!(text.contains("https://mirror.lan:5000/v2/quay.io"));
         let patch = String::from_utf8(ask("talos", "")).unwrap();
         assert!(patch.contains("ca: \"LS0t"), "{patch}");
         let other = ask("talos", "mirror=https://other.lan");
@@ -250,6 +278,7 @@ mod tests {
         for (path, query, why) in [
             ("cri-o", "", "containerd, talos"),
             ("", "", "containerd, talos"),
+            ("talos.tar", "talos-version=1.8", "1.9 or later"),
             ("ca.crt", "", "plain HTTP"),
             ("containerd", "catchall=true", "catch-all=true"),
             ("containerd", "mirror=ftp://mirror.lan", "https://"),

@@ -1,11 +1,9 @@
-//! containerd: one `hosts.toml` per registry, in the folder `config_path` names (usually
-//! `/etc/containerd/certs.d`).
+//! containerd: one `hosts.toml` per registry, in the folder that `config_path` names.
 //!
-//! containerd takes a file it cannot read for no file, and pulls from the internet. So only
-//! what every version since 1.6 reads is written: root keys *and* one `[host]` table, the
-//! root's `server` being the mirror again, which is what closes the way to the upstream;
-//! `override_path`, because the URL already is the whole API path; no capability but `pull`
-//! and `resolve`. The files are read at every pull, nothing has to be restarted.
+//! containerd ignores a file that it cannot parse and pulls from the internet, so the files use
+//! only what every version since 1.6 reads: root keys *and* one `[host]` table, and the
+//! capabilities `pull` and `resolve`. The root's `server` is the mirror again, which prevents the
+//! fallback to the upstream registry. `override_path` is set because the URL is the whole API path.
 
 use std::fmt::Write as _;
 
@@ -15,7 +13,7 @@ use crate::{Error, Hosts, Mirror, OutFile};
 /// Name of the file in each registry's folder.
 const FILE: &str = "hosts.toml";
 
-/// Folder for registries that have none of their own (containerd 1.7 and later).
+/// Folder for registries that have none of their own (containerd 1.6.17 and later).
 const DEFAULT: &str = "_default";
 
 /// Whether registries that are not named are sent to the mirror too.
@@ -31,7 +29,7 @@ pub enum Others {
 /// The files for `hosts`, by their path below the `config_path` folder.
 pub fn files(mirror: &Mirror, hosts: &Hosts, others: Others) -> Result<Vec<OutFile>, Error> {
     let mut files = Vec::new();
-    for host in &hosts.hosts {
+    for host in hosts.with_aliases() {
         let url = mirror.endpoint(host)?;
         files.push(OutFile {
             path: format!("{}/{FILE}", folder(host)?),
@@ -137,12 +135,13 @@ mod tests {
         assert_eq!(
             emit(&mirror, &["docker.io", "r.example:8443"], Others::AsTheyAre),
             [
-                ("docker.io/hosts.toml".to_owned(), want("docker.io")),
-                (
-                    "r.example_8443_/hosts.toml".to_owned(),
-                    want("r.example_8443")
-                ),
+                ("docker.io", "docker.io"),
+                ("index.docker.io", "docker.io"),
+                ("r.example_8443_", "r.example_8443"),
+                ("registry-1.docker.io", "docker.io"),
+                ("registry.hub.docker.com", "docker.io"),
             ]
+            .map(|(folder, element)| (format!("{folder}/hosts.toml"), want(element)))
         );
     }
 
@@ -191,7 +190,7 @@ mod tests {
         assert_eq!((&*ca.path, &*ca.content), ("kubepkg-mirror-ca.crt", pem));
         let toml: Table = toml.content.parse().unwrap();
         let path = toml["ca"].as_str().unwrap();
-        assert_eq!(path, "/etc/containerd/certs.d/kubepkg-mirror-ca.crt");
+        assert_eq!(path, "../kubepkg-mirror-ca.crt");
         // nodes that have it already are told where
         let there = carried.with_ca("/etc/ca.crt").unwrap();
         let written = files(&there, &hosts(&["quay.io"]), Others::AsTheyAre).unwrap();

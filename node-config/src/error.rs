@@ -112,7 +112,9 @@ impl Classify for Error {
         let hint = match self {
             Error::Mirror { .. } => "write it like https://mirror.example.com:5000",
             Error::Ca { .. } => "give the certificate of the CA in PEM",
-            Error::NodeFile { .. } => "give the absolute path the file has on the nodes",
+            Error::NodeFile { .. } => {
+                "give the file's absolute path on the nodes, or ../NAME for a file in the config_path folder"
+            }
             Error::Host { .. } => "reach this registry by a host name",
             Error::NoHosts => {
                 "import a bundle into the store first, or name a bundle that holds images"

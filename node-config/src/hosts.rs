@@ -9,6 +9,7 @@ use kubepkg_core::descriptor::media_type;
 use kubepkg_core::file;
 use kubepkg_core::location::{mirror_repository, upstream_host};
 use kubepkg_core::name::RepositoryName;
+use kubepkg_core::reference::{DOCKER_HUB, DOCKER_HUB_ALIASES};
 use kubepkg_core::store::{ManifestEntry, Names};
 
 /// Registry hosts, sorted, and repositories for which none can be named.
@@ -22,6 +23,16 @@ pub struct Hosts {
 }
 
 impl Hosts {
+    /// Every name that needs settings. kubepkg stores images of Docker Hub under one name, but a
+    /// node looks up the host exactly as the pod wrote it.
+    pub(crate) fn with_aliases(&self) -> BTreeSet<&str> {
+        let mut names: BTreeSet<&str> = self.hosts.iter().map(String::as_str).collect();
+        if names.contains(DOCKER_HUB) {
+            names.extend(DOCKER_HUB_ALIASES);
+        }
+        names
+    }
+
     fn of(repositories: impl Iterator<Item = RepositoryName>) -> Hosts {
         let mut found = Hosts::default();
         for repository in repositories {

@@ -10,6 +10,7 @@ mod error;
 pub mod files;
 pub mod hosts;
 mod mirror;
+pub mod pause;
 pub mod talos;
 
 pub use error::Error;

@@ -20,9 +20,9 @@ pub struct Mirror {
 /// Name of the file a carried CA goes into, among containerd's folders.
 pub(crate) const CA_FILE: &str = "kubepkg-mirror-ca.crt";
 
-/// Where that file lies on nodes: containerd's usual folder. containerd reads relative paths
-/// wrongly.
-const CA_PATH: &str = "/etc/containerd/certs.d/kubepkg-mirror-ca.crt";
+/// That file as `hosts.toml` names it. containerd resolves a relative path from the folder of
+/// `hosts.toml`, so this works with any `config_path`.
+const CA_PATH: &str = "../kubepkg-mirror-ca.crt";
 
 /// Longest CA that is carried, in bytes.
 const MAX_CA: usize = 64 * 1024;
@@ -90,9 +90,9 @@ impl Mirror {
             path: shown(path),
             why,
         };
-        if !path.starts_with('/') {
+        if !path.starts_with('/') && !path.starts_with("../") {
             return Err(refuse(
-                "it is not absolute, and containerd reads relative ones wrongly",
+                "it is not absolute, so containerd would look for it in each registry's folder",
             ));
         }
         if path.chars().any(char::is_control) {
@@ -250,10 +250,11 @@ mod tests {
     }
 
     #[test]
-    fn a_ca_file_is_absolute_and_for_https() {
+    fn a_ca_file_is_shared_by_all_registries_and_needs_https() {
         let https = || Mirror::new("https://m").unwrap();
         let with = https().with_ca("/etc/containerd/kubepkg/ca.crt").unwrap();
         assert_eq!(with.ca(), Some("/etc/containerd/kubepkg/ca.crt"));
+        assert!(https().with_ca("../ca.crt").is_ok());
         assert!(https().with_ca("ca.crt").is_err());
         assert!(https().with_ca("/a\nb").is_err());
         assert!(Mirror::new("http://m").unwrap().with_ca("/ca.crt").is_err());

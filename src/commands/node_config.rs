@@ -1,5 +1,8 @@
 //! `node-config`: settings that make nodes pull from a mirror.
 
+mod advice;
+
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
@@ -9,7 +12,7 @@ use kubepkg_mirror::tls::{Own, ca_pem};
 use kubepkg_node_config::containerd::Others;
 use kubepkg_node_config::files::{Plan, apply};
 use kubepkg_node_config::hosts::{hosts_of_head, hosts_of_store};
-use kubepkg_node_config::{Hosts, Mirror, OutFile, containerd, talos};
+use kubepkg_node_config::{Hosts, Mirror, OutFile, containerd, pause, talos};
 
 use super::bucket_place;
 use super::some_store::SomeStore;
@@ -23,20 +26,22 @@ use crate::units::count;
 /// Flags that every kind of settings has.
 #[derive(Debug, clap::Args)]
 pub struct Common {
-    /// A bundle to take the registries from, in place of a store
+    /// Take the registries from this bundle instead of a store
     #[arg(value_name = "BUNDLE", conflicts_with = "store")]
     pub bundle: Option<PathBuf>,
-    /// The mirror's store on this host
+    /// Take the registries from this store
     #[arg(long, value_name = "DIR")]
     pub store: Option<PathBuf>,
-    /// The mirror as the nodes reach it
+    /// Point the nodes at this URL of the mirror
     #[arg(long, value_name = "URL")]
     pub mirror: String,
-    /// Carry this CA certificate (PEM) to the nodes; by default that of a store whose mirror made
-    /// one for itself
+    /// Make the nodes trust this CA certificate (PEM) [default: the store's self-signed CA]
     #[arg(long, value_name = "FILE")]
     pub ca_file: Option<PathBuf>,
-    /// Folder to write into
+    /// Send pulls from all other registries to the mirror too
+    #[arg(long)]
+    pub catch_all: bool,
+    /// Write into this folder
     #[arg(short, long, value_name = "DIR")]
     pub output: PathBuf,
     /// Overwriting.
@@ -44,81 +49,82 @@ pub struct Common {
     pub force: Force,
 }
 
+impl Common {
+    fn others(&self) -> Others {
+        match self.catch_all {
+            true => Others::ToTheMirror,
+            false => Others::AsTheyAre,
+        }
+    }
+}
+
 /// Flags of `node-config containerd`.
 #[derive(Debug, clap::Args)]
-#[command(
-    after_help = "Example:\n  kubepkg node-config containerd --store /srv/mirror --mirror \
-                  http://10.0.0.5:5000 -o certs.d/",
-    after_long_help = "Writes DIR/<registry>/hosts.toml for every registry the store (or the \
-                       bundle) holds images of. What the mirror does not have then fails; \
-                       nothing is fetched elsewhere. Copy DIR to each node, to the folder that \
-                       config_path names in containerd's configuration, usually \
-                       /etc/containerd/certs.d. Only what differs is written; other content \
-                       needs --force, and folders of other registries are never touched. A second \
-                       run changes nothing.\n\nExample:\n  kubepkg node-config containerd \
-                       --store /srv/mirror --mirror http://10.0.0.5:5000 -o certs.d/"
-)]
+#[command(after_help = advice::CONTAINERD_EXAMPLE, after_long_help = advice::containerd_help())]
 pub struct Containerd {
-    /// What every kind has.
+    /// Flags shared with the other kinds.
     #[command(flatten)]
     pub common: Common,
-    /// Path on the nodes of the CA certificate that vouches for the mirror
+    /// Trust the CA certificate that the nodes already have at this path
     #[arg(long, value_name = "PATH")]
     pub node_ca: Option<String>,
-    /// Path on the nodes of the certificate they show to a mirror that serves only clients with
-    /// one (`--client-ca`)
+    /// Present the client certificate that the nodes have at this path
     #[arg(long, value_name = "PATH", requires = "client_key")]
     pub client_cert: Option<String>,
-    /// Path on the nodes of its private key
+    /// Use the private key that the nodes have at this path for the client certificate
     #[arg(long, value_name = "PATH", requires = "client_cert")]
     pub client_key: Option<String>,
-    /// Send registries that are not named to the mirror too
-    #[arg(long)]
-    pub catch_all: bool,
 }
 
 /// Flags of `node-config talos`.
 #[derive(Debug, clap::Args)]
-#[command(
-    after_help = "Example:\n  kubepkg node-config talos --store /srv/mirror --mirror \
-                  http://10.0.0.5:5000 -o talos/",
-    after_long_help = "Writes DIR/registry-mirrors.yaml, a machine configuration patch for every \
-                       registry the store (or the bundle) holds images of. What the mirror does \
-                       not have then fails; nothing is fetched elsewhere. Other content of that \
-                       file needs --force. A second run changes nothing.\n\nExample:\n  kubepkg \
-                       node-config talos --store /srv/mirror --mirror http://10.0.0.5:5000 -o \
-                       talos/"
-)]
+#[command(after_help = advice::TALOS_EXAMPLE, after_long_help = advice::talos_help())]
 pub struct Talos {
-    /// What every kind has.
+    /// Write patches for this version of talosctl [default: 1.12 or later, also for older nodes]
+    #[arg(long, value_name = "VERSION")]
+    pub talos_version: Option<talos::Version>,
+    /// Flags shared with the other kinds.
     #[command(flatten)]
     pub common: Common,
 }
 
+/// What a store or bundle offers to nodes.
+struct Content {
+    /// "store" or "bundle".
+    source: &'static str,
+    hosts: Hosts,
+    pause_versions: BTreeSet<String>,
+}
+
 /// Writes containerd's settings.
 pub fn run_containerd(arguments: Containerd, printer: &Printer) -> anyhow::Result<()> {
-    let mut mirror = mirror(&arguments.common, printer)?;
+    let common = &arguments.common;
+    let mut mirror = mirror(common, printer)?;
     if let Some(path) = &arguments.node_ca {
         mirror = mirror.with_ca(path)?;
     }
     if let (Some(certificate), Some(key)) = (&arguments.client_cert, &arguments.client_key) {
         mirror = mirror.with_client(certificate, key)?;
     }
-    let others = match arguments.catch_all {
-        true => Others::ToTheMirror,
-        false => Others::AsTheyAre,
-    };
-    let hosts = hosts(&arguments.common, printer)?;
-    let files = containerd::files(&mirror, &hosts, others)?;
-    write(&arguments.common, &files, printer)
+    let content = content(common, printer)?;
+    let files = containerd::files(&mirror, &content.hosts, common.others())?;
+    write(common, &files, printer)?;
+    printer.say(&advice::containerd_steps(&common.output));
+    advice::report_pause_image(&content, advice::CONTAINERD_PAUSE, printer);
+    Ok(())
 }
 
-/// Writes the patch for Talos.
+/// Writes the patches for Talos.
 pub fn run_talos(arguments: Talos, printer: &Printer) -> anyhow::Result<()> {
-    let mirror = mirror(&arguments.common, printer)?;
-    let hosts = hosts(&arguments.common, printer)?;
-    let files = talos::files(&mirror, &hosts)?;
-    write(&arguments.common, &files, printer)
+    let common = &arguments.common;
+    let version = arguments.talos_version.unwrap_or_default();
+    let mirror = mirror(common, printer)?;
+    let content = content(common, printer)?;
+    let files = talos::patches(&mirror, &content.hosts, common.others(), version)?;
+    write(common, &files, printer)?;
+    printer.say(&advice::talos_steps(&common.output, version));
+    advice::report_pause_image(&content, advice::TALOS_PAUSE, printer);
+    Ok(())
 }
 
 /// The mirror, with the CA that goes with the settings.
@@ -141,11 +147,10 @@ fn mirror(arguments: &Common, printer: &Printer) -> anyhow::Result<Mirror> {
     }
 }
 
-/// The registries to write settings for.
-fn hosts(arguments: &Common, printer: &Printer) -> anyhow::Result<Hosts> {
-    let hosts = match (&arguments.bundle, &arguments.store) {
+fn content(arguments: &Common, printer: &Printer) -> anyhow::Result<Content> {
+    let content = match (&arguments.bundle, &arguments.store) {
         // the variable KUBEPKG_STORE may be set beside a bundle that was named
-        (Some(bundle), _) => hosts_of_bundle(bundle)?,
+        (Some(bundle), _) => bundle_content(bundle)?,
         (None, Some(store)) => {
             let again = "nothing was written; run the same command again";
             if bucket_place::parse(store)?.is_none() && !output::exists(store)? {
@@ -157,7 +162,12 @@ fn hosts(arguments: &Common, printer: &Printer) -> anyhow::Result<Hosts> {
             }
             interrupt::run(printer, again, async {
                 let store = SomeStore::open(store, OpenMode::ReadOnly).await?;
-                Ok(hosts_of_store(&*store.names().await?, |_| true))
+                let names = store.names().await?;
+                Ok(Content {
+                    source: "store",
+                    hosts: hosts_of_store(&names, |_| true),
+                    pause_versions: pause::versions_in_store(&names),
+                })
             })?
         }
         (None, None) => {
@@ -168,19 +178,23 @@ fn hosts(arguments: &Common, printer: &Printer) -> anyhow::Result<Hosts> {
             );
         }
     };
-    for name in &hosts.left_out {
+    for name in &content.hosts.left_out {
         printer.warn(&format!(
-            "{name} stands for no registry that nodes can be told about; it is left out"
+            "no settings for {name}: it is not a registry's host name"
         ));
     }
-    Ok(hosts)
+    Ok(content)
 }
 
-fn hosts_of_bundle(file: &Path) -> anyhow::Result<Hosts> {
+fn bundle_content(file: &Path) -> anyhow::Result<Content> {
     let opened = File::open(file)
         .map_err(|error| CommandError::io("cannot read the bundle", error).at(file.display()))?;
     let head = open_head(opened).map_err(|error| error.in_file(file))?;
-    Ok(hosts_of_head(&head.head))
+    Ok(Content {
+        source: "bundle",
+        hosts: hosts_of_head(&head.head),
+        pause_versions: pause::versions_in_bundle(&head.head),
+    })
 }
 
 fn write(arguments: &Common, files: &[OutFile], printer: &Printer) -> anyhow::Result<()> {
