@@ -1,4 +1,4 @@
-# Part of samples/quickstart, which packs the image below, fetches the chart, and pins both by
+# Part of samples/quickstart, which packs the images below, fetches the chart, and pins them by
 # digest when it builds its index. In a real recipe every image has its digest already:
 #
 #   images:
@@ -29,3 +29,9 @@ spec:
             namespace: kubepkg-mirror
   images:
     - registry.example.com/kubepkg/mirror:0.1.0
+    # No chart names the pause image, but every pod needs it. The quickstart packs a stand-in.
+    - registry.k8s.io/pause:3.6     # containerd 1.6
+    - registry.k8s.io/pause:3.8     # 1.7
+    - registry.k8s.io/pause:3.10    # 2.0, 2.1
+    - registry.k8s.io/pause:3.10.1  # 2.2
+    - registry.k8s.io/pause:3.10.2  # 2.3, 2.4

@@ -1,12 +1,11 @@
-//! Plays the connected side for the quickstart, on loopback: a registry with two images, a
-//! Helm repository with two charts and a signed index of two packages, all served by the
-//! mirror's own router under the names they would have on the internet.
+//! Stands in for the internet in the quickstart, on loopback: a registry, a Helm repository with
+//! two charts and a signed index of two packages, all served by the mirror's own router under the
+//! names they would have on the internet.
 //!
-//! `kubepkg-internet --listen ADDRESS --dir FOLDER --binary KUBEPKG` fills `FOLDER/store`, writes
-//! the keys to `FOLDER/keys` and serves until it is told to stop. The web image runs
-//! `sample-web`, which cargo puts beside this program.
+//! The images run `sample-web` and `sample-pause`, which cargo puts beside this program.
 
 mod archive;
+mod arguments;
 mod chart;
 mod fill;
 mod image;
@@ -14,22 +13,24 @@ mod rootfs;
 
 use std::collections::BTreeMap;
 use std::io::Write as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use std::process::ExitCode;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Context as _, Result};
 use kubepkg_core::chart::oci_form;
 use kubepkg_core::digest::Digest;
 use kubepkg_core::index::build::{self, Draft};
 use kubepkg_core::index::signature::Signatures;
 use kubepkg_core::keys::PrivateKey;
 use kubepkg_core::location::{CanonicalUrl, mirror_chart, mirror_image};
-use kubepkg_core::reference::Reference;
+use kubepkg_core::reference::{PAUSE_REPOSITORY, Reference};
 use kubepkg_core::time::Time;
 use kubepkg_mirror::http::Server;
 use kubepkg_mirror::serve::serve;
 use kubepkg_mirror::store::{FileStore, OpenMode};
 
 use crate::archive::Entry;
+use crate::arguments::{Arguments, HELP};
 use crate::fill::Filler;
 use crate::image::{Image, Layer, image};
 
@@ -38,42 +39,26 @@ const CHARTS_URL: &str = "https://packages.example.com/charts";
 const MIRROR_IMAGE: &str = "registry.example.com/kubepkg/mirror:0.1.0";
 const WEB_IMAGE: &str = "registry.example.com/samples/web:0.1.0";
 const WEB_SERVER: &str = "sample-web";
+const PAUSE: &str = "sample-pause";
+/// The tags that containerd 1.6 to 2.4 ask for.
+const PAUSE_TAGS: [&str; 5] = ["3.6", "3.8", "3.10", "3.10.1", "3.10.2"];
 const PAGE: &str = "<!doctype html><title>It works</title><p>This page crossed the air gap.</p>\n";
 
-struct Arguments {
-    listen: String,
-    folder: PathBuf,
-    binary: PathBuf,
-}
-
-fn arguments() -> Result<Arguments> {
-    let mut given: BTreeMap<String, String> = BTreeMap::new();
-    let mut words = std::env::args().skip(1);
-    while let Some(flag) = words.next() {
-        let value = words
-            .next()
-            .with_context(|| format!("{flag} needs a value"))?;
-        given.insert(flag, value);
-    }
-    let mut take = |flag: &str| {
-        given
-            .remove(flag)
-            .with_context(|| format!("{flag} is missing"))
-    };
-    let arguments = Arguments {
-        listen: take("--listen")?,
-        folder: take("--dir")?.into(),
-        binary: take("--binary")?.into(),
-    };
-    match given.keys().next() {
-        None => Ok(arguments),
-        Some(flag) => bail!("{flag} is not known"),
-    }
-}
-
 #[tokio::main]
-async fn main() -> Result<()> {
-    let arguments = arguments()?;
+async fn main() -> std::io::Result<ExitCode> {
+    let (error, code) = match arguments::parse(std::env::args_os().skip(1)) {
+        Ok(None) => return writeln!(std::io::stdout(), "{HELP}").map(|()| ExitCode::SUCCESS),
+        Ok(Some(arguments)) => match run(arguments).await {
+            Ok(()) => return Ok(ExitCode::SUCCESS),
+            Err(error) => (format!("{error:#}"), 1),
+        },
+        Err(error) => (format!("{error}\n\n{HELP}"), 2),
+    };
+    writeln!(std::io::stderr(), "error: {error}")?;
+    Ok(ExitCode::from(code))
+}
+
+async fn run(arguments: Arguments) -> Result<()> {
     let store = arguments.folder.join("store");
     std::fs::create_dir_all(&store).with_context(|| store.display().to_string())?;
     let store = FileStore::open(&store, OpenMode::OpenOrCreate)?;
@@ -97,8 +82,9 @@ async fn fill(store: &FileStore, arguments: &Arguments) -> Result<()> {
     let mut filler = Filler::new(store);
     let mut images = BTreeMap::new();
     let web_server = std::env::current_exe()?.with_file_name(WEB_SERVER);
-    // one layer for both images: a bundle and a store hold it once
-    let base = Layer::pack(&rootfs::base(&[&arguments.binary, &web_server])?)?;
+    let pause = web_server.with_file_name(PAUSE);
+    // one layer for all images: a bundle and a store hold it once
+    let base = Layer::pack(&rootfs::base(&[&arguments.binary, &web_server, &pause])?)?;
     let kubepkg = Layer::pack(&rootfs::program(&arguments.binary, "kubepkg")?)?;
     let web_server = Layer::pack(&rootfs::program(&web_server, WEB_SERVER)?)?;
     let page = BTreeMap::from([(
@@ -107,6 +93,12 @@ async fn fill(store: &FileStore, arguments: &Arguments) -> Result<()> {
     )]);
     let web = [base.clone(), web_server, Layer::pack(&page)?];
     let web = image(&web, &["/usr/bin/sample-web", "/srv/web", "0.0.0.0:8080"])?;
+    let pause = [base.clone(), Layer::pack(&rootfs::program(&pause, PAUSE)?)?];
+    for tag in PAUSE_TAGS {
+        let name = format!("{PAUSE_REPOSITORY}:{tag}");
+        let pause = image(&pause, &["/usr/bin/sample-pause"])?;
+        add_image(&mut filler, &mut images, &name, pause).await?;
+    }
     let mirror = image(&[base, kubepkg], &["/usr/bin/kubepkg"])?;
     add_image(&mut filler, &mut images, MIRROR_IMAGE, mirror).await?;
     add_image(&mut filler, &mut images, WEB_IMAGE, web).await?;
