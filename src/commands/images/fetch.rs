@@ -23,7 +23,9 @@ pub fn wanted(arguments: &Arguments, inputs: &mut Inputs, printer: &Printer) -> 
         inputs.outside.extend(wanted.iter().map(Wanted::outside));
         return Ok(());
     }
-    let client = arguments.reach.client(None, &arguments.jobs)?;
+    let client = arguments
+        .reach
+        .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     let again = "nothing was changed; run the same command again";
     interrupt::run(printer, again, async {
         for one in &wanted {

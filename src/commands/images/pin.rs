@@ -17,7 +17,9 @@ pub fn all(
     report: &Report,
     printer: &Printer,
 ) -> anyhow::Result<Vec<Reference>> {
-    let client = arguments.reach.client(None, &arguments.jobs)?;
+    let client = arguments
+        .reach
+        .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     let slots = Arc::new(Semaphore::new(usize::from(arguments.jobs.jobs)));
     let again = "nothing was changed; run the same command again";
     interrupt::run(printer, again, async {
