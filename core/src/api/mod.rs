@@ -7,6 +7,7 @@
 mod canonical;
 mod package;
 mod source;
+mod version;
 mod walk;
 
 pub(crate) use canonical::go_json;
@@ -16,6 +17,8 @@ pub use source::{
     PackageSourceSpec, Permissions, PolicyRule, ReadyWhen, Requirement, Rollback, SourceRef,
     Variant,
 };
+pub(crate) use version::check_api_version;
+pub use version::{ApiVersionError, SUPPORTED_VERSIONS};
 pub use walk::{ChartUse, Need, Needs};
 
 /// The API group of all kinds.

@@ -10,21 +10,21 @@ use serde::de::DeserializeOwned;
 
 use super::{Approval, VersionSignature, Withdrawn, version_and_build};
 use crate::api::{
-    APPROVALS_ANNOTATION, Chart, DESCRIPTION_ANNOTATION, HOME_ANNOTATION, PACKAGE_SOURCE_KIND,
-    PackageSource, PackageSourceSpec, SIGNATURES_ANNOTATION,
+    APPROVALS_ANNOTATION, Chart, DESCRIPTION_ANNOTATION, HOME_ANNOTATION, PackageSource,
+    PackageSourceSpec, SIGNATURES_ANNOTATION,
 };
 use crate::error::shown;
 use crate::location::CanonicalUrl;
 use crate::name::PackageName;
 use crate::time::Time;
 use crate::version::Version as Semver;
-use crate::yaml::{Limits, strict};
 use crate::{Algorithm, Digest};
 
 mod check;
 mod error;
 mod merge;
 mod relocate;
+mod source_file;
 mod spec;
 mod text;
 mod withdraw;
@@ -33,47 +33,8 @@ pub use check::Rule;
 pub use error::BuildError;
 pub use merge::Merged;
 pub use relocate::{Relocation, RelocationError};
+pub use source_file::{Found, MAX_SOURCE_FILE, OtherDocument, SourceFile, read_file};
 use spec::Spec;
-
-/// Largest file of PackageSources that is read, in bytes.
-pub const MAX_SOURCE_FILE: usize = 16 * 1024 * 1024;
-
-/// A PackageSource document and where it stands.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Found {
-    /// The file, as the user named it.
-    pub file: String,
-    /// Line the document begins on.
-    pub line: usize,
-    /// The document.
-    pub source: PackageSource,
-}
-
-/// The PackageSources of a file. Documents of other kinds may stand beside them and are not
-/// looked at.
-pub fn read_file(file: &str, text: &str) -> Result<Vec<Found>, BuildError> {
-    let wrong = |source| BuildError::Yaml {
-        file: file.to_owned(),
-        source,
-    };
-    let limits = Limits {
-        bytes: MAX_SOURCE_FILE,
-        ..Limits::default()
-    };
-    let documents = strict::documents(text, &limits).map_err(wrong)?;
-    let ours = |document: &&strict::Document<'_>| document.kind() == Some(PACKAGE_SOURCE_KIND);
-    documents
-        .iter()
-        .filter(ours)
-        .map(|document| {
-            Ok(Found {
-                file: file.to_owned(),
-                line: document.line(),
-                source: document.read().map_err(wrong)?,
-            })
-        })
-        .collect()
-}
 
 /// An index being made.
 #[derive(Clone, Debug, Default)]

@@ -2,7 +2,7 @@
 
 use super::version_and_build;
 use crate::Digest;
-use crate::api::INDEX_KIND;
+use crate::api::{ApiVersionError, INDEX_KIND};
 use crate::error::{Classify, Kind};
 use crate::yaml::YamlError;
 
@@ -43,6 +43,9 @@ pub enum IndexError {
         /// What is wrong.
         why: Box<Why>,
     },
+    /// The format version is not supported.
+    #[error(transparent)]
+    ApiVersion(#[from] ApiVersionError),
 }
 
 /// What is wrong with a version of an index.
@@ -81,7 +84,7 @@ impl Classify for IndexError {
             IndexError::Name { line, .. } | IndexError::Version { line, .. } => {
                 Some(format!("line {line}"))
             }
-            IndexError::Kind { .. } | IndexError::Repository(_) => None,
+            IndexError::Kind { .. } | IndexError::Repository(_) | IndexError::ApiVersion(_) => None,
         }
     }
 
@@ -91,6 +94,7 @@ impl Classify for IndexError {
             IndexError::Version { .. } | IndexError::Name { .. } => Some(
                 "tell the publisher: make the index anew with \"kubepkg repo index\"".to_owned(),
             ),
+            IndexError::ApiVersion(error) => error.hint().map(str::to_owned),
             _ => None,
         }
     }

@@ -13,7 +13,7 @@ use super::{
     Why, Withdrawn, exact_version,
 };
 use crate::Digest;
-use crate::api::{INDEX_KIND, PackageSourceSpec};
+use crate::api::{INDEX_KIND, PackageSourceSpec, check_api_version};
 use crate::error::shown;
 use crate::location::CanonicalUrl;
 use crate::name::PackageName;
@@ -74,6 +74,10 @@ impl RawApproval {
 
 /// What stands beside the packages.
 pub(super) fn head(text: Text<'_>, root: &Node<'_>) -> Result<Index, IndexError> {
+    // The version of another kind of document means nothing here.
+    if root.member("kind").and_then(Node::text).as_deref() == Some(INDEX_KIND) {
+        check_api_version(root)?;
+    }
     let raw: RawIndex = known(text, root)?;
     if raw.kind != INDEX_KIND {
         let kind = shown(&raw.kind);

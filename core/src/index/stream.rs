@@ -10,6 +10,7 @@ use bytes::Bytes;
 use super::part::{self, Package};
 use super::spec::{LazySpec, Part};
 use super::{Index, IndexError, IndexPackage, LeftOut, MAX_INDEX};
+use crate::api::check_api_version;
 use crate::yaml::block::{Block, Inner, Outside, Slot};
 use crate::yaml::go::Text;
 use crate::yaml::{Node, Value, fold_eq};
@@ -72,7 +73,7 @@ impl<'t> Reading<'t> {
             return Err(Stop::Outside);
         }
         let mut members = Members::at(&block);
-        block.members(|block, key, slot| {
+        let read = block.members(|block, key, slot| {
             if !is(key, "packages")? {
                 return members.add(block, key, slot);
             }
@@ -84,10 +85,18 @@ impl<'t> Reading<'t> {
                 Inner::List => Err(Stop::Outside),
                 Inner::Other => members.add_empty(block, key, slot),
             }
-        })?;
+        });
+        let head = members.node();
+        // Packages of a newer format may look invalid; then the version is the real cause.
+        if let Err(Stop::Refused(_)) = read {
+            // It may follow the packages, where only the general reader finds it.
+            head.member("apiVersion").ok_or(Stop::Outside)?;
+            check_api_version(&head).map_err(IndexError::from)?;
+        }
+        read?;
         block.finish()?;
         let text = Text::new(self.text);
-        let mut index = part::head(text, &members.node())?;
+        let mut index = part::head(text, &head)?;
         index.packages = std::mem::take(&mut self.packages);
         index.left_out = std::mem::take(&mut self.left_out);
         Ok(index)

@@ -22,7 +22,10 @@ use crate::time::Time;
 use crate::{Algorithm, Digest};
 
 /// First bytes of a table: what it is and the version of its form.
-const MAGIC: &[u8] = b"kubepkg index table 1\n";
+///
+/// A table skips every check of the reader, so raise the number when the reader gets stricter.
+/// Tables of version 1 were made without checking `apiVersion`.
+const MAGIC: &[u8] = b"kubepkg index table 2\n";
 
 /// A table is not used; the index must be read anew.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -398,7 +401,7 @@ mod tests {
         let short = Bytes::from_static(&TEXT[1..]);
         assert_eq!(decode(short, &table).unwrap_err(), TableError::Text);
         let text = Bytes::from_static(TEXT);
-        let old = [b"kubepkg index table 0\n", &table[MAGIC.len()..]].concat();
+        let old = [b"kubepkg index table 1\n", &table[MAGIC.len()..]].concat();
         assert_eq!(decode(text, &old).unwrap_err(), TableError::Version);
     }
 

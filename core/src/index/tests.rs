@@ -189,3 +189,24 @@ fn a_digest_over_members_in_another_order_leaves_only_its_version_out() {
     }
     assert!(Index::read(text("optional: true").as_bytes()).is_err());
 }
+
+#[test]
+fn a_newer_format_is_reported_whatever_else_it_changed() {
+    let version = "apiVersion: example.org/v2\n";
+    for body in [
+        "packages: {}\n",
+        "packages:\n- name: app\n",
+        "packages:\n  Team/App:\n    versions: []\n",
+        "generated:\n  at: noon\n",
+    ] {
+        let body = format!("kind: RepositoryIndex\n{body}");
+        for text in [format!("{version}{body}"), format!("{body}{version}")] {
+            for read in [Index::read, Index::read_whole] {
+                let error = read(text.as_bytes()).unwrap_err();
+                assert!(matches!(error, IndexError::ApiVersion(_)), "{text}{error}");
+            }
+        }
+    }
+    let chart = Index::read(b"apiVersion: v2\nname: web\n");
+    assert!(matches!(chart, Err(IndexError::Kind { .. })));
+}

@@ -17,10 +17,16 @@ struct Case {
 }
 
 /// Cases the existing program accepts and we refuse, and why.
-pub const STRICTER: &[(&str, &str)] = &[(
-    "build-negative",
-    "the API allows no negative build; no tool publishes one",
-)];
+pub const STRICTER: &[(&str, &str)] = &[
+    (
+        "build-negative",
+        "the API allows no negative build; no tool publishes one",
+    ),
+    (
+        "other-api-version",
+        "v7 needs a newer kubepkg: reading it as v1 could misread it. Any group is accepted",
+    ),
+];
 
 #[test]
 fn indexes_are_accepted_and_refused_as_by_the_existing_program() {

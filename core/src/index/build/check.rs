@@ -1,7 +1,9 @@
 //! The rules a PackageSource must keep to be published.
 
 use crate::Digest;
-use crate::api::{Component, OCI_ARTIFACT, PackageSourceSpec, Requirement, SourceRef, Variant};
+use crate::api::{
+    ApiVersionError, Component, OCI_ARTIFACT, PackageSourceSpec, Requirement, SourceRef, Variant,
+};
 use crate::error::shown;
 use crate::location::{CanonicalUrl, redacted};
 use crate::name::NameError;
@@ -71,7 +73,7 @@ pub enum Rule {
     },
     /// A capability of a kind that does not exist.
     #[error(
-        "the capability {0} is of no known kind; behind a colon-word only api:<group>/<version> is one"
+        "the capability {0} is of no known kind; the only form with a colon is api:<group>/<version>"
     )]
     Capability(String),
     /// A requirement of a capability passes what only packages take.
@@ -83,12 +85,16 @@ pub enum Rule {
     /// The annotation with signatures does not read.
     #[error("the annotation kubepkg.dev/signatures is no list of signatures")]
     Signatures,
+    /// The format version is not supported.
+    #[error(transparent)]
+    ApiVersion(ApiVersionError),
 }
 
 impl Rule {
     /// What to do about it.
     pub(super) fn hint(&self) -> Option<&'static str> {
         match self {
+            Rule::ApiVersion(error) => error.hint(),
             Rule::Image(_) => Some("write <registry>/<path>:<tag>@sha256:…"),
             Rule::Tree(_) => Some("push the tree and pin the digest that was printed"),
             _ => None,

@@ -101,6 +101,15 @@ fn in_file(file: &str, error: &YamlError) -> String {
     format!("{file}:{line}: {}", what.unwrap_or(&text))
 }
 
+/// Adds to a hint where the format is documented.
+fn with_reference(hint: Option<&str>) -> String {
+    const REFERENCE: &str = "docs/packages.md describes the PackageSource format";
+    hint.map_or_else(
+        || REFERENCE.to_owned(),
+        |hint| format!("{hint}; {REFERENCE}"),
+    )
+}
+
 impl Classify for BuildError {
     fn kind(&self) -> Kind {
         match self {
@@ -125,8 +134,8 @@ impl Classify for BuildError {
 
     fn hint(&self) -> Option<String> {
         match self {
-            BuildError::Yaml { source, .. } => source.hint(),
-            BuildError::Rule { rule, .. } => rule.hint().map(str::to_owned),
+            BuildError::Yaml { source, .. } => Some(with_reference(source.hint().as_deref())),
+            BuildError::Rule { rule, .. } => Some(with_reference(rule.hint())),
             BuildError::Twice { .. } => {
                 Some("give one of them a new version or a higher build".to_owned())
             }

@@ -200,20 +200,18 @@ fn what_go_would_read_otherwise_is_refused_with_its_line() {
     let error = |spec: &str| refusal("a", spec);
     assert_eq!(
         error("version: 1.10"),
-        "0.yaml:5: spec.version: Go reads 1.10 as 1.1; write \"1.10\""
+        "0.yaml:5: spec.version: write a full version like 1.10.0, not 1.10"
     );
     assert_eq!(
         error("version: 1.0.0\nprovides: [x, yes]"),
-        "0.yaml:6: spec.provides[1]: Go reads yes as true; write \"yes\""
+        "0.yaml:6: spec.provides[1]: unquoted, yes is a boolean; write \"yes\""
     );
     assert_eq!(
         error("version: 1.0.0\nversion: 1.0.0"),
         "0.yaml:6: \"version\" is given twice"
     );
-    assert_eq!(
-        error("version: 1.0.0\nimage: [x]"),
-        "0.yaml:6: spec: unknown member \"image\""
-    );
+    let unknown = error("version: 1.0.0\nimage: [x]");
+    assert!(unknown.starts_with("0.yaml:6: spec: unknown member \"image\"; known here: version, "));
     assert_eq!(
         error("version: &v 1.0.0"),
         "0.yaml:5: anchors and aliases are not allowed in this file; write the values out"
