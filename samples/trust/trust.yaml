@@ -13,14 +13,13 @@ entries:
     locations:
       - packages.example.com/charts
       - registry.example.com/library
-    # Images must be complete for these.
+    # An image that lacks one of these gets a warning.
     platforms: [linux/amd64, linux/arm64]
     # Versions that too few of these approved (`trust sign --approve`) are left out.
     approvals:
       keys: [ann.pub, bob.pub]
       threshold: 1
-    # A bundle with its packages must itself be signed by one of these. `bundle create` makes no
-    # such signatures, so this is for bundles signed by other means.
+    # A bundle with its packages must itself be signed by one of these (`bundle sign`).
     # bundleSigners:
     #   keys: [bob.pub]
     #   threshold: 1

@@ -1,6 +1,6 @@
 //! The trust file (`--trust FILE`): who is trusted for which repository, written by hand.
 
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer, de};
 
 use super::entry::{Anchor, Entry, entry_id, mark_shared_keys};
 use super::keyset::{KeySet, KeySetError};
@@ -149,11 +149,11 @@ struct FileEntry {
     url: String,
     #[serde(default)]
     root: Option<FileKeys>,
-    #[serde(default)]
-    keys: Option<Vec<String>>,
+    #[serde(default, deserialize_with = "non_empty_list")]
+    keys: Vec<String>,
     #[serde(default)]
     threshold: Option<u32>,
-    #[serde(default)]
+    #[serde(default, deserialize_with = "non_empty_list")]
     locations: Vec<String>,
     #[serde(default)]
     platforms: Vec<String>,
@@ -166,9 +166,26 @@ struct FileEntry {
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct FileKeys {
+    #[serde(deserialize_with = "non_empty_list")]
     keys: Vec<String>,
     #[serde(default)]
     threshold: Option<u32>,
+}
+
+/// Deserializes a list of a trust policy, refusing an empty list and empty items.
+///
+/// `locations: []` looks like "nowhere", but would act like a missing member: "anywhere".
+pub fn non_empty_list<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
+    let list = Vec::<String>::deserialize(from)?;
+    if list.is_empty() {
+        return Err(de::Error::custom(
+            "the list is empty; add an item or remove the setting",
+        ));
+    }
+    match list.iter().position(|item| item.trim().is_empty()) {
+        Some(at) => Err(de::Error::custom(format!("item {} is empty", at + 1))),
+        None => Ok(list),
+    }
 }
 
 /// Reads a trust file. A key is given as its PEM text or as the name of a file, which `read`
@@ -180,7 +197,7 @@ pub fn parse_file(
     text: &str,
     read: &dyn Fn(&str) -> Result<String, String>,
 ) -> Result<Vec<Entry>, TrustFileError> {
-    let file: File = strict::from_str(text)?;
+    let file: File = strict::settings(text)?;
     if file.api_version != TRUST_API_VERSION || file.kind != TRUST_KIND {
         return Err(TrustFileError::Kind(
             shown(&file.api_version),
@@ -218,10 +235,10 @@ impl Reader<'_> {
         };
         let name = url.to_string();
         let anchor = match (from.root, from.keys) {
-            (Some(root), None) if from.threshold.is_none() => {
+            (Some(root), keys) if keys.is_empty() && from.threshold.is_none() => {
                 Anchor::Root(self.set(&name, "root", root)?)
             }
-            (None, Some(keys)) => {
+            (None, keys) if !keys.is_empty() => {
                 let keys = FileKeys {
                     keys,
                     threshold: from.threshold,
@@ -386,5 +403,26 @@ mod tests {
             assert!(parse(&file(&entry)).is_err(), "{entry}");
         }
         assert!(parse("kind: Trust\nentries: []\n").is_err());
+    }
+
+    #[test]
+    fn an_empty_setting_is_refused_with_its_line() {
+        for setting in [
+            "threshold:",
+            "threshold: \"\"",
+            "locations:",
+            "locations: []",
+            "locations: \"\"",
+            "locations: [\" \"]",
+            "approvals:",
+            "approvals: {}",
+            "approvals: {keys: []}",
+            "bundleSigners: ~",
+            "bundleSigners: {keys: [\"\"]}",
+        ] {
+            let entry = format!("- url: https://a.example/i\n  keys: [a.pub]\n  {setting}\n");
+            let error = parse(&file(&entry)).expect_err(setting);
+            assert_eq!(error.place().as_deref(), Some("line 6"), "{setting}");
+        }
     }
 }
