@@ -128,6 +128,9 @@ impl State {
             Err(error) => return Err(failed(error)),
         };
         Remembered::decode(&bytes).map_err(|error| {
+            if error.needs_newer_kubepkg() {
+                return CommandError::of(&error).at(file.display());
+            }
             CommandError::refused(error.to_string())
                 .at(file.display())
                 .hint(format!(

@@ -1,5 +1,8 @@
 //! `version`: which formats this kubepkg reads and writes.
 
+use kubepkg_core::api::{GROUP, INDEX_API_VERSION, SUPPORTED_VERSIONS, VERSION};
+use kubepkg_core::bundle::head::FORMAT;
+use kubepkg_core::trust::RECORD_VERSION;
 use serde::Serialize;
 
 use crate::cli::{Format, Reporting};
@@ -24,42 +27,58 @@ struct Version {
 }
 
 #[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
 struct Formats {
     bundle: ReadsAndWrites,
     index: ReadsAndWrites,
+    package_source: ReadsAndWrites,
+    trust_record: ReadsAndWrites,
 }
 
 #[derive(Debug, Serialize)]
 struct ReadsAndWrites {
-    reads: Vec<&'static str>,
-    writes: &'static str,
+    reads: Vec<String>,
+    writes: String,
 }
 
-/// `apiVersion` of an index file.
-const INDEX_FORMAT: &str = "kubepkg.dev/v1alpha1";
+impl ReadsAndWrites {
+    fn only(version: String) -> ReadsAndWrites {
+        ReadsAndWrites {
+            reads: vec![version.clone()],
+            writes: version,
+        }
+    }
+
+    fn api_versions(writes: String) -> ReadsAndWrites {
+        let reads = SUPPORTED_VERSIONS
+            .map(|version| format!("{GROUP}/{version}"))
+            .into();
+        ReadsAndWrites { reads, writes }
+    }
+}
 
 /// Shows the version.
 pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
-    let bundle = kubepkg_core::bundle::head::FORMAT;
     let version = Version {
         version: env!("CARGO_PKG_VERSION"),
         formats: Formats {
-            bundle: ReadsAndWrites {
-                reads: vec![bundle],
-                writes: bundle,
-            },
-            index: ReadsAndWrites {
-                reads: vec![INDEX_FORMAT],
-                writes: INDEX_FORMAT,
-            },
+            bundle: ReadsAndWrites::only(FORMAT.to_owned()),
+            index: ReadsAndWrites::api_versions(INDEX_API_VERSION.to_owned()),
+            package_source: ReadsAndWrites::api_versions(format!("{GROUP}/{VERSION}")),
+            trust_record: ReadsAndWrites::only(RECORD_VERSION.to_string()),
         },
         features: Vec::new(),
     };
+    let reads = SUPPORTED_VERSIONS.join(", ");
     match arguments.reporting.output {
         Format::Json => printer.answer_json(&version),
         Format::Table => printer.answer(&format!(
-            "kubepkg {}\nbundle format {}\nindex format {}",
-            version.version, version.formats.bundle.writes, version.formats.index.writes
+            "kubepkg {}\n\
+             bundle format {FORMAT}\n\
+             index format {INDEX_API_VERSION} (reads {reads} of any group)\n\
+             PackageSource format {GROUP}/{VERSION} (reads {reads} of any group)\n\
+             trust record format {RECORD_VERSION}",
+            version.version
         )),
     }
 }

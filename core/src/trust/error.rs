@@ -239,7 +239,7 @@ pub enum TrustError {
         keys: Vec<KeyId>,
     },
     /// Acceptable, but no usable index.
-    #[error("the index is {}not valid: {source}", if *.signed { "signed but " } else { "" })]
+    #[error("the index {}: {source}", index_fault(.source, *.signed))]
     Index {
         /// The index.
         url: CanonicalUrl,
@@ -548,8 +548,8 @@ impl Classify for TrustError {
                  older ones"
             }
             TrustError::OtherTrust { .. } => {
-                "leave the flags away to use what is stored; if the trust is meant to change, \
-                 say so with --change-trust"
+                "the flags, the trust file or `repo add` name other keys or rules than earlier runs \
+                 did; if that is meant, run once with --change-trust"
             }
             TrustError::Unsigned { .. } => {
                 "ask the publisher for a signed index; --allow-unsigned accepts it on nobody's word"
@@ -650,6 +650,14 @@ impl Classify for TrustError {
             }
         };
         Some(hint.to_owned())
+    }
+}
+
+fn index_fault(error: &IndexError, signed: bool) -> &'static str {
+    match error {
+        IndexError::ApiVersion(_) => "cannot be read",
+        _ if signed => "is signed but not valid",
+        _ => "is not valid",
     }
 }
 

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use super::{Entry, Memory, MemoryError, TrustError, Verdict};
+use super::{Entry, Memory, MemoryError, TrustError, Verdict, record_format};
 use crate::keys::{KeyId, PublicKey};
 use crate::location::CanonicalUrl;
 use crate::time::Time;
@@ -18,9 +18,9 @@ use crate::time::Time;
 /// URLs end in `-` and twelve hex digits, and a trust file may not give it.
 pub const KNOWN_ID: &str = "known-keys";
 
-/// The record. It is read as strictly as a memory, for the same reason.
+/// The trust record over all repositories. It is versioned like a [`Memory`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 pub struct Known {
     /// By entry id.
     entries: BTreeMap<String, KnownEntry>,
@@ -30,7 +30,7 @@ pub struct Known {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct KnownEntry {
     url: CanonicalUrl,
     /// Every key that ever signed an accepted index: an old index may be signed by an old key.
@@ -53,13 +53,17 @@ struct KnownEntry {
 impl Known {
     /// Reads the record as a store holds it.
     pub fn from_value(value: &serde_json::Value) -> Result<Known, MemoryError> {
-        Known::deserialize(value).map_err(MemoryError::new)
+        record_format::from_value(value)
     }
 
     /// The record as a store holds it.
     pub fn to_value(&self) -> serde_json::Value {
-        // maps with text keys and lists of texts always have a JSON form
-        serde_json::to_value(self).unwrap_or_default()
+        record_format::to_value(self)
+    }
+
+    /// Whether a repository has the entry `id`.
+    pub(super) fn contains(&self, id: &str) -> bool {
+        self.entries.contains_key(id)
     }
 
     /// The newest `generated` that was accepted under any entry.

@@ -6,9 +6,10 @@ use serde::{Deserialize, Serialize};
 
 use super::Entry;
 use super::quick::Quick;
+use super::record_format::{self, MemoryError};
+use super::remembered::Strict;
 use super::withdrawn::Seen;
 use crate::Digest;
-use crate::error::{Classify, Kind, shown};
 use crate::keys::KeyId;
 use crate::location::CanonicalUrl;
 use crate::time::Time;
@@ -58,7 +59,6 @@ pub struct Accepted {
 
 /// The root accepted last.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
 pub struct RootMemory {
     /// Its number.
     pub version: u32,
@@ -84,10 +84,9 @@ impl RootMemory {
     }
 }
 
-/// The record as it is kept. It is read strictly: a record that cannot be understood is an
-/// error. Taking it for none would undo the protection it exists for.
+/// The stored form of a record. Unknown members are ignored, see [`record_format`].
 #[derive(Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[serde(rename_all = "camelCase")]
 struct Form {
     entry: String,
     url: CanonicalUrl,
@@ -121,7 +120,7 @@ struct Form {
 
 impl Form {
     fn memory(self) -> Result<Memory, MemoryError> {
-        let damaged = |why: &str| Err(MemoryError(why.to_owned()));
+        let damaged = |why: &str| Err(MemoryError::damaged(why));
         if let Some(trust) = &self.trust
             && (trust.id != self.entry || trust.url != self.url)
         {
@@ -205,50 +204,26 @@ impl Form {
     }
 }
 
-/// A memory is damaged. What it protects from cannot be checked then.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the record of the index accepted last is damaged: {0}")]
-pub struct MemoryError(String);
-
-impl Classify for MemoryError {
-    fn kind(&self) -> Kind {
-        Kind::Refused
-    }
-
-    fn hint(&self) -> Option<String> {
-        Some(
-            "restore the record from a backup of the store; without it an old index could be \
-             taken for the current one"
-                .to_owned(),
-        )
-    }
-}
-
-impl MemoryError {
-    pub(super) fn new(error: impl std::fmt::Display) -> MemoryError {
-        MemoryError(shown(&error.to_string()))
-    }
-}
-
 impl Memory {
     /// Reads the JSON text of a memory.
     pub fn decode(bytes: &[u8]) -> Result<Memory, MemoryError> {
         if bytes.len() > MAX_MEMORY {
-            return Err(MemoryError(format!("it is larger than {MAX_MEMORY} bytes")));
+            return Err(MemoryError::damaged(format!(
+                "it is larger than {MAX_MEMORY} bytes"
+            )));
         }
-        let form: Form = serde_json::from_slice(bytes).map_err(MemoryError::new)?;
-        form.memory()
+        let Strict(members) = serde_json::from_slice(bytes).map_err(MemoryError::damaged)?;
+        Memory::from_value(&members.into_iter().collect())
     }
 
     /// Reads a memory as a store holds it.
     pub fn from_value(value: &serde_json::Value) -> Result<Memory, MemoryError> {
-        Form::deserialize(value).map_err(MemoryError::new)?.memory()
+        record_format::from_value::<Form>(value)?.memory()
     }
 
     /// The memory as a store holds it.
     pub fn to_value(&self) -> serde_json::Value {
-        // texts, numbers, lists and maps with text keys always have a JSON form
-        serde_json::to_value(Form::of(self)).unwrap_or_default()
+        record_format::to_value(&Form::of(self))
     }
 
     /// This record under another id.

@@ -24,6 +24,7 @@ mod memory;
 mod pattern;
 mod prefix;
 mod quick;
+mod record_format;
 mod remembered;
 mod root;
 mod sign;
@@ -34,7 +35,7 @@ mod withdrawn;
 pub use chain::{Roots, first_root};
 pub use entry::{Anchor, Difference, Entry, entry_id, mark_shared_keys};
 pub use error::{TrustError, Warning};
-pub use file::{TRUST_API_VERSION, TRUST_KIND, TrustFileError, parse_file};
+pub use file::{TRUST_API_VERSION, TRUST_KIND, TrustFileError, non_empty_list, parse_file};
 pub use find::find;
 pub use given::{Given, GivenError};
 pub use judge::{
@@ -42,9 +43,10 @@ pub use judge::{
 };
 pub use keyset::{KeySet, KeySetError, MAX_SET};
 pub use known::{KNOWN_ID, Known};
-pub use memory::{Accepted, MAX_MEMORY, Memory, MemoryError, RootMemory};
+pub use memory::{Accepted, MAX_MEMORY, Memory, RootMemory};
 pub use pattern::{Pattern, PatternError};
 pub use prefix::{Prefix, PrefixError};
+pub use record_format::{MemoryError, RECORD_VERSION};
 pub use remembered::Remembered;
 pub use root::{
     CURRENT, Delegation, DelegationDraft, MAX_ROOT, MAX_ROOT_VERSION, RoleChange, Root, RootChange,

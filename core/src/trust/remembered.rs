@@ -4,6 +4,7 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+use super::record_format::{VERSION, check_version};
 use super::{
     Clock, Difference, Entry, Given, GivenError, KNOWN_ID, Known, MAX_MEMORY, Memory, MemoryError,
     Offer, Root, Standing, TrustError, Verdict, Warning, entry_id, judge,
@@ -184,23 +185,31 @@ impl Remembered {
     /// Reads the JSON text [`Remembered::encode`] writes.
     ///
     /// # Errors
-    /// It is damaged. That is never "nothing remembered".
+    /// The text is damaged, or needs a newer kubepkg.
     pub fn decode(bytes: &[u8]) -> Result<Remembered, MemoryError> {
         let bound = MAX_MEMORY * 16;
         if bytes.len() > bound {
-            return Err(MemoryError::new(format!("it is larger than {bound} bytes")));
+            return Err(MemoryError::damaged(format!(
+                "it is larger than {bound} bytes"
+            )));
         }
-        let values: Strict = serde_json::from_slice(bytes).map_err(MemoryError::new)?;
+        let values: Strict = serde_json::from_slice(bytes).map_err(MemoryError::damaged)?;
         let mut values = values.0;
+        // Reserved for a change of the file's layout. An entry with this id would be an object.
+        check_version(values.get(VERSION).filter(|value| !value.is_object()))?;
         let Some(known) = values.remove(KNOWN_ID) else {
-            return Err(MemoryError::new(format!("it has no member \"{KNOWN_ID}\"")));
+            return Err(MemoryError::damaged(format!(
+                "it has no member \"{KNOWN_ID}\""
+            )));
         };
         let known = Known::from_value(&known)?;
+        // Members that are not records were added by a later release.
+        values.retain(|id, value| known.contains(id) || value.get("entry").is_some());
         let mut memories = Vec::with_capacity(values.len());
         for (id, value) in values {
             let memory = Memory::from_value(&value)?;
             if memory.entry != id {
-                return Err(MemoryError::new(format!(
+                return Err(MemoryError::damaged(format!(
                     "the record of {id} is that of another"
                 )));
             }
@@ -247,7 +256,7 @@ fn by_root(
 }
 
 /// A map in which no key stands twice.
-struct Strict(BTreeMap<String, serde_json::Value>);
+pub(super) struct Strict(pub(super) BTreeMap<String, serde_json::Value>);
 
 impl<'de> serde::Deserialize<'de> for Strict {
     fn deserialize<D: serde::Deserializer<'de>>(from: D) -> Result<Strict, D::Error> {

@@ -38,12 +38,14 @@ pub fn of_store(folder: &Path, printer: &Printer) -> anyhow::Result<Vec<Memory>>
     let records = names.iter().filter(|(id, _)| *id != KNOWN_ID);
     let memories = records.map(|(id, json)| {
         Memory::from_value(json).map_err(|error| {
-            CommandError::refused(error.to_string())
-                .at(format!("{}: entry {id}", folder.display()))
-                .hint(format!(
-                    "restore the store from a backup, or: kubepkg trust reset {id} --store {}",
-                    folder.display()
-                ))
+            let refusal = CommandError::of(&error).at(format!("{}: entry {id}", folder.display()));
+            if error.needs_newer_kubepkg() {
+                return refusal;
+            }
+            refusal.hint(format!(
+                "restore the store from a backup, or: kubepkg trust reset {id} --store {}",
+                folder.display()
+            ))
         })
     });
     Ok(memories.collect::<Result<_, _>>()?)

@@ -460,7 +460,7 @@ fn a_damaged_memory_is_an_error_and_not_no_memory() {
         "{}".to_owned(),
         text.replace("2026-12-31", "2026-13-31"),
         text.replace("sha256:", "sha257:"),
-        text.replacen('{', "{\"extra\":1,", 1),
+        text.replace("\"version\":1", "\"version\":0"),
         text.replacen('{', "{\"entry\":\"x\",", 1),
         text.clone() + "x",
     ];
@@ -652,7 +652,7 @@ fn a_damaged_record_of_keys_is_an_error_and_not_none() {
         serde_json::json!(null),
         serde_json::json!({}),
         serde_json::json!({"entries": {"x": {"url": URL, "keys": ["zz"]}}}),
-        serde_json::json!({"entries": {}, "later": 1}),
+        serde_json::json!({"entries": {}, "version": "one"}),
     ] {
         assert!(Known::from_value(&damaged).is_err(), "{damaged}");
     }
