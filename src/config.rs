@@ -4,15 +4,17 @@
 
 mod trust;
 
+use std::io;
 use std::path::{Path, PathBuf};
 
 use kubepkg_core::location::CanonicalUrl;
+use kubepkg_core::text;
 use kubepkg_core::trust::Entry;
 use kubepkg_core::yaml::{strict, write};
 use serde::{Deserialize, Serialize};
 
 use crate::error::CommandError;
-use crate::output::Pending;
+use crate::output::FolderLock;
 use crate::places;
 
 pub use trust::ConfigTrust;
@@ -69,11 +71,17 @@ pub struct Config {
 impl Config {
     /// The user's. One that is not there is empty.
     pub fn of_user() -> Result<Config, CommandError> {
-        let file = places::config_file().ok_or_else(|| {
-            CommandError::failed("there is no home directory for the configuration")
-                .hint("set HOME or XDG_CONFIG_HOME")
-        })?;
-        Config::read(&file)
+        Config::read(&user_file()?)
+    }
+
+    /// Locks the user's configuration for a change, then reads it.
+    pub fn lock(on_wait: impl FnOnce(&str)) -> Result<(FolderLock, Config), CommandError> {
+        let file = user_file()?;
+        if let Some(folder) = file.parent() {
+            std::fs::create_dir_all(folder).map_err(|error| cannot_write(&file, error))?;
+        }
+        let lock = FolderLock::acquire(&file, on_wait)?;
+        Ok((lock, Config::read(&file)?))
     }
 
     /// The user's, where there is a home directory; else an empty one.
@@ -84,23 +92,22 @@ impl Config {
     }
 
     fn read(file: &Path) -> Result<Config, CommandError> {
-        use std::io::Read as _;
-        let failed =
-            |error| CommandError::io("cannot read the configuration", error).at(file.display());
         let mut config = Config {
             file: file.to_owned(),
             commented: false,
             repositories: Vec::new(),
         };
-        let open = match std::fs::File::open(file) {
-            Ok(open) => open,
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(config),
-            Err(error) => return Err(failed(error)),
+        let text = match text::read_file(file, MAX_CONFIG) {
+            Ok(text) => text,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(config),
+            Err(error) => {
+                return Err(unreadable_settings(
+                    "cannot read the configuration",
+                    file,
+                    error,
+                ));
+            }
         };
-        let mut text = String::new();
-        open.take(MAX_CONFIG + 1)
-            .read_to_string(&mut text)
-            .map_err(failed)?;
         config.commented = text.lines().any(|line| line.trim_start().starts_with('#'));
         config.repositories = parse(&text).map_err(|error| error.at(file.display()))?;
         Ok(config)
@@ -185,32 +192,42 @@ impl Config {
         self.commented
     }
 
-    /// Writes it.
-    pub fn write(&self) -> Result<(), CommandError> {
-        let failed = |error| {
-            CommandError::io("cannot write the configuration", error).at(self.file.display())
-        };
-        if let Some(folder) = self.file.parent() {
-            std::fs::create_dir_all(folder).map_err(failed)?;
-        }
+    /// Replaces the file.
+    pub fn write(&self, lock: &FolderLock) -> Result<(), CommandError> {
         let file = File {
             api_version: API_VERSION.to_owned(),
             kind: KIND.to_owned(),
             repositories: self.repositories.clone(),
         };
-        let text = write::to_string(&file).map_err(|error| failed(error.into()))?;
-        Pending::write(&self.file, text.as_bytes(), 0o644)?.replace()
+        let text =
+            write::to_string(&file).map_err(|error| cannot_write(&self.file, error.into()))?;
+        lock.stage(&self.file, text.as_bytes())?.replace()
     }
+}
+
+fn user_file() -> Result<PathBuf, CommandError> {
+    places::config_file().ok_or_else(|| {
+        CommandError::failed("there is no home directory for the configuration")
+            .hint("set HOME or XDG_CONFIG_HOME")
+    })
+}
+
+fn cannot_write(file: &Path, error: io::Error) -> CommandError {
+    CommandError::write("cannot write the configuration", error).at(file.display())
+}
+
+/// The error for a settings file that cannot be read. One over the size limit is the wrong file.
+pub fn unreadable_settings(message: &str, file: &Path, error: io::Error) -> CommandError {
+    match error.kind() {
+        io::ErrorKind::FileTooLarge => CommandError::usage(message).because(error),
+        _ => CommandError::io(message, error),
+    }
+    .at(file.display())
 }
 
 fn parse(text: &str) -> Result<Vec<Repository>, CommandError> {
     let wrong = |message: String| CommandError::usage(message);
-    if text.len() as u64 > MAX_CONFIG {
-        return Err(wrong(
-            "this file is too large to be a configuration".to_owned(),
-        ));
-    }
-    let file: File = strict::from_str(text).map_err(|error| {
+    let file: File = strict::settings(text).map_err(|error| {
         wrong(format!("the configuration does not read: {error}")).because(error)
     })?;
     if file.api_version != API_VERSION || file.kind != KIND {
@@ -279,7 +296,7 @@ mod tests {
     }
 
     fn empty(folder: &Path) -> Config {
-        Config::read(&folder.join("deep/er/config.yaml")).unwrap()
+        Config::read(&folder.join("config.yaml")).unwrap()
     }
 
     #[test]
@@ -291,7 +308,8 @@ mod tests {
             let url = format!("https://r{n}.example.com/index.yaml");
             config.add(repository(name, &url, priority), false).unwrap();
         }
-        config.write().unwrap();
+        let lock = FolderLock::acquire(config.file(), |_| ()).unwrap();
+        config.write(&lock).unwrap();
         let again = Config::read(config.file()).unwrap();
         let names: Vec<&str> = again
             .repositories()
@@ -322,10 +340,19 @@ mod tests {
     fn a_misspelt_word_is_an_error() {
         let head = "apiVersion: kubepkg.dev/v1\nkind: Configuration\nrepositories:\n";
         let one = |more: &str| format!("{head}- {{name: a, url: \"{URL}\"{more}}}\n");
+        // This is what `repo remove` writes after the last repository.
+        assert!(
+            parse(&format!("{} []\n", head.trim_end()))
+                .unwrap()
+                .is_empty()
+        );
         assert_eq!(parse(&one("")).unwrap().len(), 1);
         for bad in [
             one(", prioritty: 1"),
             one(", trust: {key: [x]}"),
+            one(", trust: {keys: [], allowUnsigned: true}"),
+            one(", trust: {root: {keys: [\"\"], threshold: 1}}"),
+            one(", trust: {keys: [a.pub, b.pub], threshold: ~}"),
             one(", name: b"),
             one("").replace("name: a", "name: A"),
             one("").replace("name: a", "name: a/b"),

@@ -1,15 +1,17 @@
 //! Files that appear whole under their name or not at all.
 
+mod lock;
+
 use std::fs::File;
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use kubepkg_core::time::Time;
+use kubepkg_core::text;
 use tempfile::NamedTempFile;
 
 use crate::error::CommandError;
-use crate::printer::Printer;
-use crate::units::local_time;
+
+pub use lock::FolderLock;
 
 /// A file that is written and synced, but not yet under its name.
 pub struct Pending {
@@ -20,6 +22,15 @@ pub struct Pending {
 impl Pending {
     /// Writes `content` beside `target`, with these permissions (before the umask).
     pub fn write(target: &Path, content: &[u8], mode: u32) -> Result<Pending, CommandError> {
+        Pending::with_prefix(".tmp-", target, content, mode)
+    }
+
+    fn with_prefix(
+        prefix: &str,
+        target: &Path,
+        content: &[u8],
+        mode: u32,
+    ) -> Result<Pending, CommandError> {
         use std::os::unix::fs::PermissionsExt as _;
         // the error of a temporary file names that file, of which nobody knows
         let failed = |error: io::Error| {
@@ -31,7 +42,7 @@ impl Pending {
             CommandError::write("cannot write the file", told).at(target.display())
         };
         let mut temporary = tempfile::Builder::new()
-            .prefix(".tmp-")
+            .prefix(prefix)
             .permissions(std::fs::Permissions::from_mode(mode))
             .tempfile_in(folder(target))
             .map_err(failed)?;
@@ -68,18 +79,18 @@ impl Pending {
     }
 }
 
-/// The time an index is made, when the one it follows was made `before`: always later, as one
-/// of the same second would be a fork, and an earlier one old.
-pub fn later_than(before: Option<Time>, printer: &Printer) -> Time {
-    let now = Time::now();
-    let least = before.map_or(now, |before| before.plus(1));
-    if least.since(now) > 1 {
-        printer.warn(&format!(
-            "the clock of this machine is behind the published index, so this one is dated {}",
-            local_time(least)
-        ));
-    }
-    now.max(least)
+/// Reads a file of at most `limit` bytes unchanged.
+pub fn read_file(path: &Path, limit: u64) -> Result<Vec<u8>, CommandError> {
+    File::open(path)
+        .and_then(|file| text::read_bytes(file, limit))
+        .map_err(|error| {
+            let message = "cannot read the file";
+            match error.kind() {
+                io::ErrorKind::FileTooLarge => CommandError::refused(message).because(error),
+                _ => CommandError::io(message, error),
+            }
+            .at(path.display())
+        })
 }
 
 /// Whether anything has this name, a dangling link included.
@@ -89,6 +100,13 @@ pub fn exists(path: &Path) -> Result<bool, CommandError> {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
         Err(error) => Err(CommandError::io("cannot look at the output", error).at(path.display())),
     }
+}
+
+/// Refuses an input file that is missing, before a passphrase is asked for or a lock is taken.
+pub fn require(path: &Path) -> Result<(), CommandError> {
+    path.metadata()
+        .map(drop)
+        .map_err(|error| CommandError::io("cannot read the file", error).at(path.display()))
 }
 
 /// Refuses to write to a name that is taken.

@@ -6,13 +6,11 @@
 use std::path::{Path, PathBuf};
 
 use kubepkg_core::error::Classify as _;
-use kubepkg_core::time::Time;
-use kubepkg_core::trust::{CURRENT, MAX_ROOT, Root, numbered};
+use kubepkg_core::keys::KeyId;
+use kubepkg_core::trust::{CURRENT, KeySet, MAX_ROOT, Root, numbered};
 
 use crate::error::CommandError;
-use crate::output::{Pending, exists};
-use crate::printer::Printer;
-use crate::signing::Signers;
+use crate::output::{FolderLock, exists, read_file};
 
 /// A root and where it was read.
 #[derive(Debug)]
@@ -25,18 +23,13 @@ pub struct RootFile {
 
 /// Reads a root.
 pub fn read(file: &Path) -> Result<RootFile, CommandError> {
-    use std::io::Read as _;
-    let failed = |error| CommandError::io("cannot read the root", error).at(file.display());
-    let mut bytes = Vec::new();
-    std::fs::File::open(file)
-        .and_then(|open| open.take(MAX_ROOT as u64 + 1).read_to_end(&mut bytes))
-        .map_err(failed)?;
+    let bytes = read_file(file, MAX_ROOT as u64)?;
     let root = parse(&bytes, file)?;
     Ok(RootFile { root, bytes })
 }
 
 /// The root these bytes of `file` are.
-pub fn parse(bytes: &[u8], file: &Path) -> Result<Root, CommandError> {
+fn parse(bytes: &[u8], file: &Path) -> Result<Root, CommandError> {
     Root::read(bytes).map_err(|error| {
         let told = CommandError::refused(error.to_string()).at(file.display());
         match error.hint() {
@@ -46,64 +39,106 @@ pub fn parse(bytes: &[u8], file: &Path) -> Result<Root, CommandError> {
     })
 }
 
-/// The other file that holds the same root: `root/<N>.yaml` of a `root.yaml`, and `root.yaml`
-/// of a `root/<N>.yaml` while that is the current one. A file of another name has none.
-pub fn twin(file: &Path, version: u32) -> Result<Option<PathBuf>, CommandError> {
-    let name = file.file_name().and_then(|name| name.to_str());
+fn read_if_present(file: &Path) -> Result<Option<RootFile>, CommandError> {
+    exists(file)?.then(|| read(file)).transpose()
+}
+
+/// The `N` of a file `root/<N>.yaml`.
+fn number_in_chain(file: &Path) -> Option<u32> {
+    let number = file.file_stem()?.to_str()?.parse().ok()?;
+    let absolute = std::path::absolute(file).ok()?;
+    absolute.ends_with(numbered(number)).then_some(number)
+}
+
+/// The folder that holds `root.yaml`, `root/` and the index, given any file of the root.
+pub fn repository_folder(file: &Path) -> PathBuf {
     let folder = file.parent().unwrap_or(Path::new(""));
-    if name == Some(CURRENT) {
+    match (number_in_chain(file), folder.parent()) {
+        (None, _) => folder.to_owned(),
+        (Some(_), Some(above)) if folder.file_name().is_some() => above.to_owned(),
+        (Some(_), _) => folder.join(".."),
+    }
+}
+
+/// Locks all files of the root that `file` belongs to, and the index beside them.
+pub fn lock(file: &Path, on_wait: impl FnOnce(&str)) -> Result<FolderLock, CommandError> {
+    match number_in_chain(file) {
+        Some(_) => FolderLock::acquire(&repository_folder(file).join(CURRENT), on_wait),
+        None => FolderLock::acquire(file, on_wait),
+    }
+}
+
+/// The other file that holds the same root: `root/<N>.yaml` for a `root.yaml`, and `root.yaml`
+/// for the current `root/<N>.yaml`. A file of another name has none.
+pub fn twin(file: &Path, version: u32) -> Result<Option<PathBuf>, CommandError> {
+    let folder = repository_folder(file);
+    if file.ends_with(CURRENT) {
         return Ok(Some(folder.join(numbered(version))));
     }
-    let in_chain = folder.file_name().is_some_and(|name| name == "root");
-    if !in_chain || name != Some(&format!("{version}.yaml")) {
+    if number_in_chain(file) != Some(version) {
         return Ok(None);
     }
-    let current = folder.parent().unwrap_or(Path::new("")).join(CURRENT);
-    if !exists(&current)? {
-        return Ok(None);
-    }
-    Ok((read(&current)?.root.version == version).then_some(current))
+    let current = folder.join(CURRENT);
+    let is_current = read_if_present(&current)?.is_some_and(|read| read.root.version == version);
+    Ok(is_current.then_some(current))
 }
 
-/// Version `number` of the root that `file` holds a version of, where it lies beside it.
+/// Reads version `number` of the chain that `file` belongs to, if it is there.
 pub fn version_beside(file: &Path, number: u32) -> Result<Option<RootFile>, CommandError> {
-    let folder = file.parent().unwrap_or(Path::new(""));
-    let in_chain = folder.file_name().is_some_and(|name| name == "root");
-    let path = if in_chain {
-        folder.join(format!("{number}.yaml"))
-    } else {
-        folder.join(numbered(number))
-    };
-    match exists(&path)? {
-        true => read(&path).map(Some),
-        false => Ok(None),
+    read_if_present(&repository_folder(file).join(numbered(number)))
+}
+
+/// Reads the version before `root`, if the chain of `file` has it.
+pub fn previous(file: &Path, root: &Root) -> Result<Option<Root>, CommandError> {
+    match root.version {
+        ..=1 => Ok(None),
+        version => Ok(version_beside(file, version - 1)?.map(|read| read.root)),
     }
 }
 
-/// Writes `root` as `file` and its twin; gives the twin.
-pub fn write(file: &Path, root: &Root) -> Result<Option<PathBuf>, CommandError> {
+/// Reads the `root.yaml` beside an index, if there is one.
+pub fn beside_index(index: &Path) -> Result<Option<Root>, CommandError> {
+    Ok(read_if_present(&index.with_file_name(CURRENT))?.map(|read| read.root))
+}
+
+/// Writes `root` to `file` and its twin, and returns the twin. Twins that were equal are equal
+/// at every moment.
+pub fn write(lock: &FolderLock, file: &Path, root: &Root) -> Result<Option<PathBuf>, CommandError> {
     let text = root.to_yaml();
-    let twin = twin(file, root.version)?;
-    let pending = Pending::write(file, text.as_bytes(), 0o644)?;
-    if let Some(twin) = &twin {
-        make_folder(twin)?;
-        // the numbered one first: who sees the new root.yaml finds its twin
-        Pending::write(twin, text.as_bytes(), 0o644)?.replace()?;
+    let Some(twin) = twin(file, root.version)? else {
+        lock.stage(file, text.as_bytes())?.replace()?;
+        return Ok(None);
+    };
+    let (folder, name) = (repository_folder(file), numbered(root.version));
+    let (current, in_chain) = (folder.join(CURRENT), folder.join(&name));
+    make_folder(&in_chain)?;
+    lock.remove_leftovers(&in_chain);
+    let next_current = lock.stage(&current, text.as_bytes())?;
+    let next_in_chain = lock.stage(&in_chain, text.as_bytes())?;
+    // While root.yaml is a link to the numbered file, one rename changes both.
+    if !in_chain.is_symlink()
+        && let (Ok(one), Ok(other)) = (read(&current), read(&in_chain))
+        && one.bytes == other.bytes
+    {
+        lock.replace_with_link(&current, Path::new(&name))?;
     }
-    pending.replace()?;
-    Ok(twin)
+    next_in_chain.replace()?;
+    next_current.replace()?;
+    Ok(Some(twin))
 }
 
-/// Writes the version that the one in `file` follows, byte for byte, under its number; gives
-/// the file. A chain is only looked for beside a `root.yaml`.
-pub fn keep(file: &Path, of: &RootFile) -> Result<Option<PathBuf>, CommandError> {
-    if file.file_name().is_none_or(|name| name != CURRENT) {
+/// Copies `old` into the chain beside `file` and returns its path. Only a `root.yaml` has a chain.
+pub fn keep(
+    lock: &FolderLock,
+    file: &Path,
+    old: &RootFile,
+) -> Result<Option<PathBuf>, CommandError> {
+    if !file.ends_with(CURRENT) {
         return Ok(None);
     }
-    let folder = file.parent().unwrap_or(Path::new(""));
-    let kept = folder.join(numbered(of.root.version));
+    let kept = repository_folder(file).join(numbered(old.root.version));
     make_folder(&kept)?;
-    Pending::write(&kept, &of.bytes, 0o644)?.replace()?;
+    lock.stage(&kept, &old.bytes)?.replace()?;
     Ok(Some(kept))
 }
 
@@ -115,81 +150,47 @@ fn make_folder(of: &Path) -> Result<(), CommandError> {
 }
 
 /// `root.yaml and root/1.yaml (the same bytes)`.
-pub fn told(file: &Path, twin: Option<&Path>) -> String {
+pub fn describe(file: &Path, twin: Option<&Path>) -> String {
     match twin {
-        Some(twin) => format!(
-            "{} and {} (the same bytes; publish both)",
-            file.display(),
-            twin.display()
-        ),
+        Some(twin) => format!("{} and {} (the same bytes)", file.display(), twin.display()),
         None => format!("{}", file.display()),
     }
 }
 
-/// Says what the root beside the index `file` would object to in it.
-pub fn check_signers(
-    file: &Path,
-    expires: Option<Time>,
-    signers: &Signers,
-    printer: &Printer,
-) -> Result<(), CommandError> {
-    let current = file.with_file_name(CURRENT);
-    if !exists(&current)? {
-        return Ok(());
-    }
-    let root = read(&current)?.root;
-    for (id, _) in signers.keys() {
-        if !root.index.ids().contains(id) {
-            printer.warn(&format!(
-                "key {id} is no index key of {} version {}: its signature counts for nothing \
-                 there",
-                current.display(),
-                root.version
-            ));
-        }
-    }
-    if expires.is_none() {
-        printer.warn(
-            "under a root of trust an index must expire, and this one does not: make it with \
-             --expires 90d",
-        );
-    }
-    Ok(())
+/// The signatures that `root` lacks as the successor of `before`: one [`shortfall`] per version.
+pub fn missing(root: &Root, before: Option<&Root>) -> Vec<String> {
+    let check = |signer: &Root| {
+        let role = format!("the root keys of version {}", signer.version);
+        shortfall(&signer.root, &root.signed_by(&signer.root), &role)
+    };
+    std::iter::once(root)
+        .chain(before)
+        .filter_map(check)
+        .collect()
 }
 
-/// What signatures `root` still needs to be accepted after `before`, one line each.
-pub fn missing(root: &Root, before: Option<&Root>) -> Vec<String> {
-    let mut lines = Vec::new();
-    let mut check = |of: String, set: &kubepkg_core::trust::KeySet| {
-        let have = root.signed_by(set);
-        if !set.met_by(have.len()) {
-            let others = set.ids().into_iter().filter(|id| !have.contains(id));
-            let others: Vec<String> = others.map(|id| id.to_string()).collect();
-            lines.push(format!(
-                "{} of {} signatures by {of}; still to sign: {}",
-                have.len(),
-                set.threshold(),
-                others.join(", ")
-            ));
-        }
-    };
-    check(
-        format!("the root keys of version {}", root.version),
-        &root.root,
-    );
-    if let Some(before) = before {
-        check(
-            format!("the root keys of version {}", before.version),
-            &before.root,
-        );
+/// `1 of the 2 signatures it needs from …`, unless enough of `keys` have signed.
+pub fn shortfall(keys: &KeySet, signed: &[KeyId], role: &str) -> Option<String> {
+    if keys.met_by(signed.len()) {
+        return None;
     }
-    lines
+    let others = keys.ids().into_iter().filter(|id| !signed.contains(id));
+    let others: Vec<String> = others.map(|id| id.to_string()).collect();
+    let amount = match keys.threshold() {
+        1 => "no signature yet".to_owned(),
+        needed => format!("{} of the {needed} signatures it needs", signed.len()),
+    };
+    Some(format!(
+        "{amount} from {role}; still to sign: {}",
+        others.join(", ")
+    ))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use kubepkg_core::keys::PrivateKey;
+    use kubepkg_core::time::Time;
     use kubepkg_core::trust::{RootChange, RootDraft};
 
     fn root() -> (PrivateKey, Root) {
@@ -209,6 +210,8 @@ mod tests {
     fn both_files_hold_the_same_bytes_whichever_is_named() {
         let folder = tempfile::tempdir().unwrap();
         let current = folder.path().join("root.yaml");
+        let lock = lock(&current, |_| ()).unwrap();
+        let write = |file: &Path, root: &Root| write(&lock, file, root);
         let (key, mut root) = root();
         let twin = write(&current, &root).unwrap().unwrap();
         assert_eq!(twin, folder.path().join("root/1.yaml"));
@@ -228,5 +231,17 @@ mod tests {
         assert_eq!(write(&other, &next).unwrap(), None);
         assert_eq!(version_beside(&current, 1).unwrap().unwrap().bytes, bytes);
         assert!(version_beside(&current, 9).unwrap().is_none());
+    }
+
+    #[test]
+    fn a_repository_may_be_in_a_folder_named_root() {
+        for (file, folder) in [
+            ("/root/root.yaml", "/root"),
+            ("/root/root/2.yaml", "/root"),
+            ("root/2.yaml", ""),
+            ("drafts/2.yaml", "drafts"),
+        ] {
+            assert_eq!(repository_folder(Path::new(file)), Path::new(folder));
+        }
     }
 }

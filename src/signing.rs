@@ -1,19 +1,24 @@
 //! Private keys to sign with, from files and variables: the same in every verb that signs.
 
+mod index_files;
+mod messages;
+pub mod next_step;
+
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use kubepkg_core::index::signature::Signatures;
 use kubepkg_core::keys::{KeyId, PrivateKey};
 use zeroize::Zeroizing;
 
 use crate::cli::{bad_key, read_key_file};
 use crate::error::CommandError;
-use crate::output::Pending;
 use crate::passphrase;
 use crate::places;
 use crate::printer::Printer;
+
+pub use index_files::IndexFiles;
+pub use messages::{MAX_LEAD, WrittenIndex, later_than};
 
 /// Keys that sign what a verb writes.
 #[derive(Clone, Debug, Default, Args)]
@@ -97,33 +102,5 @@ impl Signers {
     pub fn ids(&self) -> String {
         let ids: Vec<String> = self.0.keys().map(ToString::to_string).collect();
         ids.join(", ")
-    }
-
-    /// Writes an index and its signature whole, and gives them their names one right after the
-    /// other: the signature first, so that whoever reads the new index finds its signature.
-    pub fn write_index(
-        &self,
-        index: &Path,
-        signature: &Path,
-        text: &[u8],
-    ) -> Result<(), CommandError> {
-        let pending = Pending::write(index, text, 0o644)?;
-        if let Some(signatures) = self.signature_file(text) {
-            Pending::write(signature, signatures.as_bytes(), 0o644)?.replace()?;
-        }
-        pending.replace()
-    }
-
-    /// The signature file of an index: plain for one key, a list for several, none for none.
-    pub fn signature_file(&self, index: &[u8]) -> Option<String> {
-        let signatures: Vec<(KeyId, [u8; 64])> = self
-            .keys()
-            .map(|(id, key)| (*id, key.sign(index)))
-            .collect();
-        match signatures.as_slice() {
-            [] => None,
-            [(_, signature)] => Some(Signatures::write_plain(signature)),
-            several => Some(Signatures::write_list(several)),
-        }
     }
 }

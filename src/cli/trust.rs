@@ -7,10 +7,12 @@ use std::time::Duration;
 use clap::Args;
 use kubepkg_core::keys::PublicKey;
 use kubepkg_core::location::CanonicalUrl;
+use kubepkg_core::text;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{Entry, Given, parse_file};
 
 use super::key_files::{read_key_file, read_public_key};
+use crate::config::unreadable_settings;
 use crate::error::CommandError;
 use crate::units::parse_duration;
 
@@ -170,17 +172,8 @@ fn read_keys(of: &[KeyFor]) -> Result<Keys, CommandError> {
 
 /// Reads a trust file; keys named in it as files lie beside it.
 pub fn read_trust_file(file: &Path) -> Result<Vec<Entry>, CommandError> {
-    use std::io::Read as _;
-    let failed = |error| CommandError::io("cannot read the trust file", error).at(file.display());
-    let mut text = String::new();
-    std::fs::File::open(file)
-        .and_then(|open| open.take(MAX_TRUST_FILE + 1).read_to_string(&mut text))
-        .map_err(failed)?;
-    if text.len() as u64 > MAX_TRUST_FILE {
-        return Err(
-            CommandError::usage("this file is too large to be a trust file").at(file.display()),
-        );
-    }
+    let text = text::read_file(file, MAX_TRUST_FILE)
+        .map_err(|error| unreadable_settings("cannot read the trust file", file, error))?;
     let folder = file.parent().unwrap_or(Path::new("."));
     let key = |name: &str| read_key_file(&folder.join(name)).map_err(|error| why(&error));
     parse_file(&text, &key)

@@ -7,6 +7,7 @@ use serde_json::json;
 use crate::cli::{Force, Format, Reporting, Trust, has_unused_parts, repository_url};
 use crate::config::{Config, ConfigTrust, Repository};
 use crate::error::CommandError;
+use crate::output::FolderLock;
 use crate::printer::{Printer, table};
 use crate::units::count;
 
@@ -15,14 +16,14 @@ use crate::units::count;
 #[command(
     after_help = "Example:\n  kubepkg repo add main https://packages.example.com/index.yaml \
                   --public-key release.pub",
-    after_long_help = "Makes a repository known to this command under a name: verbs that take \
-                       --repo use all known ones when it is not given. The keys are copied, so \
-                       their files are not needed any more. Nothing is fetched. What is written: \
-                       the configuration, $XDG_CONFIG_HOME/kubepkg/config.yaml (else \
-                       ~/.config). A second run with the same NAME needs --force. A cluster's \
-                       repositories are not touched.\n\nExample:\n  kubepkg repo add main \
-                       https://packages.example.com/index.yaml --root-key ann.pub \\\n      \
-                       --root-key bob.pub --root-threshold 2"
+    after_long_help = "\
+        Saves the repository and a copy of its keys in $XDG_CONFIG_HOME/kubepkg/config.yaml \
+        (by default below ~/.config). Commands use all saved repositories when --repo is not \
+        given. Nothing is fetched, and no cluster is changed. Replacing a NAME needs \
+        --force.\n\n\
+        Example:\n  \
+        kubepkg repo add main https://packages.example.com/index.yaml \\\n      \
+        --root-key ann.pub --root-key bob.pub --root-threshold 2"
 )]
 pub struct Add {
     /// What it is called here: lower case letters, digits, -
@@ -60,9 +61,11 @@ pub struct List {
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg repo remove main",
-    after_long_help = "Takes a repository out of the configuration. What was accepted from it \
-                       stays remembered, so that one added again cannot go back in time; \
-                       `kubepkg trust reset` drops that.\n\nExample:\n  kubepkg repo remove main"
+    after_long_help = "\
+        Removes the repository from the configuration. Its trust record stays, so an older \
+        index is still refused if you add it again; `kubepkg trust reset` clears the record.\n\n\
+        Example:\n  \
+        kubepkg repo remove main"
 )]
 pub struct Remove {
     /// What it is called
@@ -81,7 +84,7 @@ pub fn run_add(arguments: Add, printer: &Printer) -> anyhow::Result<()> {
     }
     let url = repository_url(&arguments.url)?;
     let entry = entry(&arguments.trust, &url)?;
-    let mut config = Config::of_user()?;
+    let (lock, mut config) = Config::lock(|notice| printer.say(notice))?;
     let new = Repository {
         name: arguments.name.clone(),
         url: url.clone(),
@@ -89,7 +92,7 @@ pub fn run_add(arguments: Add, printer: &Printer) -> anyhow::Result<()> {
         trust: ConfigTrust::of(&entry.anchor),
     };
     config.add(new, arguments.force.force)?;
-    save(&config, printer)?;
+    save(&lock, &config, printer)?;
     printer.say(&format!(
         "added {} ({url}, {}) to {}",
         arguments.name,
@@ -123,14 +126,14 @@ fn entry(trust: &Trust, url: &CanonicalUrl) -> anyhow::Result<Entry> {
     Ok(entry)
 }
 
-fn save(config: &Config, printer: &Printer) -> Result<(), CommandError> {
+fn save(lock: &FolderLock, config: &Config, printer: &Printer) -> Result<(), CommandError> {
     if config.loses_comments() {
         printer.warn(&format!(
             "{} is written anew: comments in it are lost",
             config.file().display()
         ));
     }
-    config.write()
+    config.write(lock)
 }
 
 /// Who is trusted, in a few words.
@@ -211,7 +214,7 @@ pub fn run_list(arguments: List, printer: &Printer) -> anyhow::Result<()> {
 
 /// Takes a repository out.
 pub fn run_remove(arguments: Remove, printer: &Printer) -> anyhow::Result<()> {
-    let mut config = Config::of_user()?;
+    let (lock, mut config) = Config::lock(|notice| printer.say(notice))?;
     let Some(removed) = config.remove(&arguments.name) else {
         return Err(
             CommandError::not_found("there is no repository of this name")
@@ -220,7 +223,7 @@ pub fn run_remove(arguments: Remove, printer: &Printer) -> anyhow::Result<()> {
                 .into(),
         );
     };
-    save(&config, printer)?;
+    save(&lock, &config, printer)?;
     printer.say(&format!("removed {} ({})", removed.name, removed.url));
     Ok(())
 }

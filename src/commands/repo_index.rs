@@ -2,10 +2,9 @@
 
 mod base;
 mod charts;
+mod replaced;
 mod sources;
 
-use std::collections::BTreeSet;
-use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -16,34 +15,46 @@ use kubepkg_core::time::Time;
 use kubepkg_remote::Client;
 
 use self::base::Base;
+use self::replaced::ReplacedIndex;
 use crate::cli::{Force, Jobs, Reach, Trust};
 use crate::error::CommandError;
 use crate::interrupt;
-use crate::output::{self, exists};
+use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;
 use crate::root_files;
-use crate::signing::{SignKeys, Signers};
+use crate::signing::{IndexFiles, SignKeys, WrittenIndex, later_than};
 use crate::units::{count, local_time, parse_duration};
 
 /// Flags of `repo index`.
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg repo index packages/ --sign-key release.key -o index.yaml",
-    after_long_help = "Reads every .yaml and .yml file below DIR (names that begin with a dot \
-                       apart) and takes the PackageSource documents. Charts that name no digest \
-                       are fetched and pinned in the index; the files themselves stay as they are. \
-                       With --merge every published version stays as it was, with its \
-                       signatures, approvals and withdrawal; give the key the published index is \
-                       signed with, or whoever could change it decides what you sign. One that is \
-                       older than what this command accepted before is refused. \
-                       What is written: the index and, with --sign-key, the signature beside it \
-                       (.sig); with --merge also the memory of what was accepted \
-                       (~/.local/state/kubepkg). An index that exists is replaced only with --force. Say with --url where the \
-                       index will be served: that URL is what a repository is known by, also \
-                       to those who make bundles from the file.\n\nExample:\n  \
-                       kubepkg repo index packages/ --sign-key release.key --expires 90d \\\n      \
-                       --url https://packages.example.com/index.yaml --public-key release.pub \
-                       \\\n      --merge https://packages.example.com/index.yaml"
+    after_long_help = "\
+        Reads the PackageSources in all .yaml and .yml files below DIR, and names each file \
+        that it skips. Fetches charts that have no digest and pins them in the index; your \
+        files are not changed.\n\n\
+        A small PackageSource (docs/packages.md describes every member):\n  \
+        apiVersion: kubepkg.dev/v1\n  \
+        kind: PackageSource\n  \
+        metadata:\n    \
+        name: web\n  \
+        spec:\n    \
+        version: 1.0.0\n    \
+        variants:\n    \
+        - name: default\n      \
+        components:\n      \
+        - name: web\n        \
+        chart: {repository: https://example.com, name: web, version: 1.0.0}\n\n\
+        --merge keeps every published version with its signatures, approvals and withdrawal. \
+        Give the key of the published index, so that it is verified before you sign its \
+        content. An index older than the one accepted before is refused.\n\n\
+        Writes the index and, with --sign-key, FILE.sig; --merge also updates the trust \
+        record in ~/.local/state/kubepkg. Replacing an index needs --force. Under a root of \
+        trust the index needs --expires. See docs/publishing.md.\n\n\
+        Example:\n  \
+        kubepkg repo index packages/ --sign-key release.key --expires 90d \\\n      \
+        --url https://packages.example.com/index.yaml --public-key release.pub \\\n      \
+        --merge https://packages.example.com/index.yaml"
 )]
 pub struct Arguments {
     /// Folder with package files
@@ -69,17 +80,17 @@ pub struct Arguments {
     /// Who must have signed the index that is continued.
     #[command(flatten)]
     pub trust: Trust,
-    /// Let these flags take the place of who was trusted for the published index before
+    /// Replace the keys that earlier runs trusted for the published index
     #[arg(help_heading = "Trust", long)]
     pub change_trust: bool,
-    /// How long the index is valid, e.g. 90d or 12h
+    /// How long the index is valid, e.g. 90d or 12h; needed under a root of trust
     #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     pub expires: Option<Duration>,
-    /// URL the index will be served at; it is written into the index, which then counts for no
-    /// other
+    /// URL the index will be served at; clients refuse it under any other URL
     #[arg(long, value_name = "URL")]
     pub url: Option<String>,
-    /// Fetch charts through this registry, which holds them under MIRROR/HOST/PATH
+    /// Fetch through this mirror: images and OCI charts from any registry that holds them under
+    /// HOST/PATH; indexes and classic charts too if it is a kubepkg mirror
     #[arg(long, value_name = "URL")]
     pub mirror: Option<String>,
     /// How to reach others.
@@ -93,21 +104,21 @@ pub struct Arguments {
     pub force: Force,
 }
 
-/// Where the index goes.
-enum Target {
-    Stdout,
-    Files { index: PathBuf, signature: PathBuf },
-}
-
 /// Makes the index.
 pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
-    // everything that can be refused is refused before a chart is fetched
-    let target = target(&arguments)?;
+    let files = check_output(&arguments)?;
+    // Keys come before the lock, so that a passphrase prompt does not hold it.
     let keys = arguments.sign.read(printer)?;
+    let lock = files
+        .map(|files| FolderLock::acquire(&files.index, |notice| printer.say(notice)))
+        .transpose()?;
+    // Another command may have written the output in the meantime.
+    let target = lock.zip(check_output(&arguments)?);
     let client = arguments
         .reach
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
-    let mut draft = sources::collect(&arguments.folder)?;
+    let mut draft = sources::collect(&arguments.folder, printer)?;
+    charts::warn_of_secrets(&draft, printer);
     if let Some(url) = &arguments.url {
         draft.set_repository(served_at(url)?);
     }
@@ -123,7 +134,11 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
         }
         Ok(Made { before, pinned })
     })?;
-    let generated = output::later_than(made.before.generated, printer);
+    let replaced = target
+        .as_ref()
+        .and_then(|(_, files)| ReplacedIndex::read(files, arguments.merge.as_deref()));
+    let replaced_at = replaced.as_ref().and_then(ReplacedIndex::generated);
+    let generated = later_than(made.before.generated.max(replaced_at), printer);
     let expires = arguments
         .expires
         .map(|span| generated.plus(i64::try_from(span.as_secs()).unwrap_or(i64::MAX)));
@@ -133,90 +148,61 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
              --expires",
         );
     }
-    let pinned = made.pinned;
-    let text = draft.to_yaml(generated, expires)?;
-    match target {
-        Target::Stdout => printer.raw_answer(&text),
-        Target::Files { index, signature } => {
-            root_files::check_signers(&index, expires, &keys, printer)?;
-            if arguments.merge.is_none() {
-                warn_of_loss(&index, &text, printer);
-            }
-            keys.write_index(&index, &signature, &text)?;
-            tell(&index, &signature, &draft, pinned, &keys, printer);
-            if let Some(time) = expires {
-                printer.say(&format!("valid until {}", local_time(time)));
-            }
-            if arguments.url.is_none() {
-                printer.say(
-                    "note: the index does not say where it is served; --url URL makes it the \
-                     same repository for everybody",
-                );
-            }
-            Ok(())
-        }
+    let text = &draft.to_yaml(generated, expires)?;
+    let Some((lock, files)) = &target else {
+        return printer.raw_answer(text);
+    };
+    let root = root_files::beside_index(&files.index)?;
+    if let Some(replaced) = replaced {
+        replaced.warn_of_loss(&Index::read(text)?, printer);
     }
+    files.replace(lock, text, keys.keys())?;
+    printer.say(&summary(&files.index, &draft, made.pinned));
+    if let Some(time) = expires {
+        printer.say(&format!("valid until {}", local_time(time)));
+    }
+    if arguments.url.is_none() && !made.before.names_url {
+        printer.say(
+            "note: the index does not say where it is served, so it can be passed off under any \
+             URL; add --url URL",
+        );
+    }
+    let written = WrittenIndex {
+        files,
+        text,
+        expires,
+        root,
+    };
+    Ok(written.report(&keys, printer)?)
 }
 
-fn target(arguments: &Arguments) -> Result<Target, CommandError> {
+/// Checks that the output may be written. Returns `None` for stdout.
+fn check_output(arguments: &Arguments) -> Result<Option<IndexFiles>, CommandError> {
     if arguments.output.as_os_str() == "-" {
         if arguments.sign.is_empty() {
-            return Ok(Target::Stdout);
+            return Ok(None);
         }
         return Err(
             CommandError::usage("a signature needs a file beside the index")
                 .hint("give the index a name with -o"),
         );
     }
-    let index = arguments.output.clone();
-    let mut name = OsString::from(&index);
-    name.push(".sig");
-    let signature = PathBuf::from(name);
+    let files = IndexFiles::at(&arguments.output);
     if !arguments.force.force {
-        output::refuse_existing(&index)?;
-    }
-    if exists(&signature)? {
-        if arguments.sign.is_empty() {
-            return Err(CommandError::failed(
-                "the signature that is there would not fit the new index",
-            )
-            .at(signature.display())
-            .hint("sign with --sign-key, or remove the old signature first"));
-        }
-        if !arguments.force.force {
-            output::refuse_existing(&signature)?;
+        output::refuse_existing(&files.index)?;
+        // Signatures without an index are what a killed first run leaves behind.
+        if files.signatures()?.is_empty() {
+            output::refuse_existing(&files.signature)?;
         }
     }
-    Ok(Target::Files { index, signature })
-}
-
-/// Says which published versions are gone when the index at `file` is replaced by `text`. What
-/// does not read there publishes nothing.
-fn warn_of_loss(file: &Path, text: &[u8], printer: &Printer) {
-    let old = std::fs::read(file).ok();
-    let old = old.and_then(|bytes| Index::read(&bytes).ok());
-    let (Some(old), Ok(new)) = (old, Index::read(text)) else {
-        return;
-    };
-    let listed = |index: &Index| -> BTreeSet<(String, String, u32)> {
-        let packages = index.packages.iter();
-        let of = packages.flat_map(|(name, package)| {
-            let versions = package.versions.iter();
-            versions.map(|one| (name.clone(), one.version.clone(), one.build))
-        });
-        of.collect()
-    };
-    let lost = listed(&old).difference(&listed(&new)).count();
-    if lost > 0 {
-        printer.warn(&format!(
-            "{} of the index that is replaced {} not in the new one, with what was said of {} \
-             (withdrawals, approvals): publish it only if that is meant; --merge {} keeps them",
-            count(lost, "version", "versions"),
-            if lost == 1 { "is" } else { "are" },
-            if lost == 1 { "it" } else { "them" },
-            file.display()
-        ));
+    if arguments.sign.is_empty() && exists(&files.signature)? {
+        return Err(
+            CommandError::failed("the existing signature would not fit the new index")
+                .at(files.signature.display())
+                .hint("sign with --sign-key, or remove the old signature first"),
+        );
     }
+    Ok(Some(files))
 }
 
 fn served_at(text: &str) -> Result<CanonicalUrl, CommandError> {
@@ -230,11 +216,12 @@ struct Made {
     pinned: usize,
 }
 
-/// The times of the index that is continued.
+/// The header of the index that `--merge` continues.
 #[derive(Default)]
 struct Before {
     generated: Option<Time>,
     expires: Option<Time>,
+    names_url: bool,
 }
 
 /// Takes over what is published.
@@ -279,17 +266,11 @@ async fn merge(
     Ok(Before {
         generated: index.generated,
         expires: index.expires,
+        names_url: index.repository.is_some(),
     })
 }
 
-fn tell(
-    index: &Path,
-    signature: &Path,
-    draft: &Draft,
-    pinned: usize,
-    keys: &Signers,
-    printer: &Printer,
-) {
+fn summary(index: &Path, draft: &Draft, pinned: usize) -> String {
     let mut line = format!(
         "wrote {}: {}, {}",
         index.display(),
@@ -299,14 +280,5 @@ fn tell(
     if pinned > 0 {
         line.push_str(&format!(", {} pinned", count(pinned, "chart", "charts")));
     }
-    printer.say(&line);
-    if keys.is_empty() {
-        printer.warn("the index is not signed; who uses it must say --allow-unsigned");
-    } else {
-        printer.say(&format!(
-            "signed {} with key {}",
-            signature.display(),
-            keys.ids()
-        ));
-    }
+    line
 }

@@ -1,23 +1,21 @@
 //! `repo withdraw`: say of a published version that it is not to be used any more.
 
-use std::ffi::OsString;
-use std::io::Read as _;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::str::FromStr;
 use std::time::Duration;
 
 use kubepkg_core::index::build::{BuildError, Draft};
-use kubepkg_core::index::signature::{MAX_SIGNATURE_FILE, Signatures};
-use kubepkg_core::index::{Index, MAX_INDEX, Withdrawn};
+use kubepkg_core::index::{Index, Withdrawn};
 use kubepkg_core::keys::PublicKey;
 use kubepkg_core::name::PackageName;
+use kubepkg_core::text::acts_on_terminal;
 use kubepkg_core::time::Time;
 
 use crate::error::CommandError;
-use crate::output::{exists, later_than};
+use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;
 use crate::root_files;
-use crate::signing::{SignKeys, Signers};
+use crate::signing::{IndexFiles, SignKeys, Signers, WrittenIndex, later_than};
 use crate::units::{count, local_time, parse_duration};
 
 /// Flags of `repo withdraw`.
@@ -25,16 +23,16 @@ use crate::units::{count, local_time, parse_duration};
 #[command(
     after_help = "Example:\n  kubepkg repo withdraw web@1.0.0 --reason CVE-2026-1234 \
                   --replacement 1.0.1 --index index.yaml --sign-key release.key",
-    after_long_help = "A withdrawn version stays listed and can still be installed by its exact \
-                       number, with a warning; nobody gets it any other way, and an import \
-                       refuses it. Who has seen it withdrawn keeps to that, even when a later \
-                       index forgets it, until a signed index takes it back (--lift). What is \
-                       written: the index and its signature anew, with a new time; signatures \
-                       by others must be made again (`kubepkg trust sign`). A second run says it \
-                       again with the new reason.\n\nExample:\n  kubepkg repo withdraw web@1.0.0 \
-                       --reason CVE-2026-1234 --replacement 1.0.1 \\\n      --index index.yaml \
-                       --sign-key release.key\n  kubepkg repo withdraw web@1.0.0 --lift --index \
-                       index.yaml --sign-key release.key"
+    after_long_help = "\
+        Keeps the version in the index, marked as withdrawn. It is then chosen only by its \
+        exact number, with a warning, and an import refuses it. Clients remember the \
+        withdrawal until a signed index lifts it (--lift).\n\n\
+        Replaces the index and its signature. Other signers must sign again with `kubepkg \
+        trust sign`. A second run replaces the reason. See docs/publishing.md.\n\n\
+        Example:\n  \
+        kubepkg repo withdraw web@1.0.0 --reason CVE-2026-1234 --replacement 1.0.1 \\\n      \
+        --index index.yaml --sign-key release.key\n  \
+        kubepkg repo withdraw web@1.0.0 --lift --sign-key release.key"
 )]
 pub struct Arguments {
     /// The version
@@ -91,30 +89,33 @@ const MAX_REASON: usize = 500;
 /// Withdraws, or takes it back.
 pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let file = &arguments.index;
-    let text = read(file, MAX_INDEX)?;
+    output::require(file)?;
+    // Keys come first, so that a passphrase prompt does not hold the lock.
+    let signers = arguments.sign.read(printer)?;
+    let lock = FolderLock::acquire(file, |notice| printer.say(notice))?;
+    let files = &IndexFiles::at(file);
+    let text = files.read()?;
     let index = Index::read(&text).map_err(|error| {
-        CommandError::refused("this index does not read")
+        CommandError::refused("cannot read the index")
             .at(file.display())
             .because(error)
     })?;
-    let signature = signature_of(file);
-    let had_signature = exists(&signature)?;
-    if arguments.sign.is_empty() && had_signature {
+    if !signers.is_empty() {
+        check_previous_signers(files, &text, &signers, printer)?;
+    } else if exists(&files.signature)? {
         return Err(
             CommandError::usage("no key is given to sign the changed index with")
-                .at(signature.display())
+                .at(files.signature.display())
                 .hint("add --sign-key release.key")
                 .into(),
         );
     }
-    let signers = arguments.sign.read(printer)?;
-    own(file, &signature, &text, &signers, printer)?;
     let mut draft = Draft::of(&index)?;
     if let Some(url) = &index.repository {
         draft.set_repository(url.clone());
     }
     let generated = later_than(index.generated, printer);
-    let said = change(&arguments, &index, &mut draft, generated, printer)?;
+    let summary = change(&arguments, &index, &mut draft, generated, printer)?;
     let expires = match arguments.expires {
         Some(span) => Some(generated.plus(i64::try_from(span.as_secs()).unwrap_or(i64::MAX))),
         None => index.expires,
@@ -125,19 +126,17 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
             local_time(expires)
         ));
     }
-    root_files::check_signers(file, expires, &signers, printer)?;
-    let text = draft.to_yaml(generated, expires)?;
-    signers.write_index(file, &signature, &text)?;
-    printer.say(&said);
-    match signers.is_empty() {
-        true => printer.warn("the index is not signed; who uses it must say --allow-unsigned"),
-        false => printer.say(&format!(
-            "signed {} with key {}",
-            signature.display(),
-            signers.ids()
-        )),
-    }
-    Ok(())
+    let root = root_files::beside_index(file)?;
+    let text = &draft.to_yaml(generated, expires)?;
+    files.replace(&lock, text, signers.keys())?;
+    printer.say(&summary);
+    let written = WrittenIndex {
+        files,
+        text,
+        expires,
+        root,
+    };
+    Ok(written.report(&signers, printer)?)
 }
 
 fn change(
@@ -160,11 +159,9 @@ fn change(
         ));
     }
     let reason = arguments.reason.as_deref().unwrap_or_default().trim();
-    if reason.is_empty() || reason.len() > MAX_REASON || reason.chars().any(char::is_control) {
-        let wrong = format!("a reason is one line of 1 to {MAX_REASON} bytes");
-        return Err(CommandError::usage(wrong).at("--reason").into());
-    }
+    check_one_line("--reason", reason)?;
     if let Some(instead) = &arguments.replacement {
+        check_one_line("--replacement", instead)?;
         let versions = index
             .packages
             .get(name)
@@ -189,51 +186,41 @@ fn change(
     ))
 }
 
-/// What is signed anew should be what was signed before.
-fn own(
-    file: &Path,
-    signature: &Path,
-    text: &[u8],
-    signers: &Signers,
-    printer: &Printer,
-) -> anyhow::Result<()> {
-    if signers.is_empty() {
-        return Ok(());
-    }
-    let keys: Vec<PublicKey> = signers
-        .keys()
-        .filter_map(|(_, key)| key.public().ok())
-        .collect();
-    let signatures = match exists(signature)? {
-        true => Signatures::parse(&read(signature, MAX_SIGNATURE_FILE)?).ok(),
-        false => None,
-    };
-    let by_us = signatures
-        .as_ref()
-        .is_some_and(|signatures| !signatures.signed_by(text, &keys).is_empty());
-    if !by_us {
-        printer.warn(&format!(
-            "{} is not signed by your key: whoever changed it decides what you sign now",
-            file.display()
-        ));
-    }
-    if signatures.is_some_and(|signatures| signatures.entries().len() > keys.len()) {
-        printer.say("others have signed it too; they sign the new one with kubepkg trust sign");
+fn check_one_line(flag: &str, text: &str) -> Result<(), CommandError> {
+    if text.is_empty() || text.len() > MAX_REASON || text.chars().any(acts_on_terminal) {
+        let message = format!("the value must be one line of 1 to {MAX_REASON} bytes");
+        return Err(CommandError::usage(message).at(flag));
     }
     Ok(())
 }
 
-fn signature_of(index: &Path) -> PathBuf {
-    let mut name = OsString::from(index);
-    name.push(".sig");
-    PathBuf::from(name)
-}
-
-fn read(file: &Path, limit: u64) -> Result<Vec<u8>, CommandError> {
-    let failed = |error| CommandError::io("cannot read the file", error).at(file.display());
-    let mut bytes = Vec::new();
-    std::fs::File::open(file)
-        .and_then(|open| open.take(limit + 1).read_to_end(&mut bytes))
-        .map_err(failed)?;
-    Ok(bytes)
+/// Warns if `signers` did not sign the index `text`, and says if other keys must sign again.
+fn check_previous_signers(
+    files: &IndexFiles,
+    text: &[u8],
+    signers: &Signers,
+    printer: &Printer,
+) -> Result<(), CommandError> {
+    let keys: Vec<PublicKey> = signers
+        .keys()
+        .filter_map(|(_, key)| key.public().ok())
+        .collect();
+    let (own, others): (Vec<_>, Vec<_>) = files
+        .signatures()?
+        .into_iter()
+        .partition(|entry| keys.iter().any(|key| key.verifies(text, &entry.signature)));
+    let index = files.index.display();
+    // A killed update leaves stale entries of the same keys.
+    let is_own = |id: &str| keys.iter().any(|key| key.id().to_string() == id);
+    if own.is_empty() {
+        printer.warn(&format!(
+            "{index} is not signed by your key: whoever changed it decides what you sign now"
+        ));
+    } else if others.iter().any(|entry| !is_own(&entry.key_id)) {
+        printer.say(&format!(
+            "note: other signatures are dropped; keys that are still needed sign again with \
+             kubepkg trust sign {index}"
+        ));
+    }
+    Ok(())
 }

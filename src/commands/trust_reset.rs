@@ -17,20 +17,20 @@ use crate::state::State;
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg trust reset packages.example.com-7c3f7ad5a1f0 --store /srv/mirror",
-    after_long_help = "Drops what was accepted under ENTRY: root, index, versions seen \
-                       withdrawn. Who is trusted stays, and so do content and published files. \
-                       After that an older index or another chain of roots can be accepted once: \
-                       do it only when the publisher had to start anew, and said so by a way you \
-                       trust. Without --store it is this command's own memory. What is written: \
-                       the store's record of changes names the reset, or resets.jsonl beside the \
-                       memory. A second run finds nothing to drop.\n\nExample:\n  kubepkg trust \
-                       reset packages.example.com-7c3f7ad5a1f0 --store /srv/mirror"
+    after_long_help = "\
+        Forgets the root, the index and the withdrawals that were accepted under ENTRY. The \
+        trusted keys and all content stay. An older index or another chain of roots is then \
+        accepted once, so reset only after the publisher has confirmed a fresh start.\n\n\
+        The reset is logged in the store's commits or, without --store, in resets.jsonl \
+        beside your trust records. A second run changes nothing. See docs/trust.md.\n\n\
+        Example:\n  \
+        kubepkg trust reset packages.example.com-7c3f7ad5a1f0 --store /srv/mirror"
 )]
 pub struct Arguments {
     /// Id of the entry, as `kubepkg trust show` lists it
     #[arg(value_name = "ENTRY")]
     pub entry: String,
-    /// The mirror's store, a folder on this host or s3://BUCKET/PREFIX; the command's own memory when
+    /// The mirror's store, a folder on this host or s3://BUCKET/PREFIX; your own trust records when
     /// not given
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: Option<PathBuf>,

@@ -10,9 +10,10 @@ use kubepkg_core::trust::{CURRENT, Root, RootChange, RootDraft, RootError};
 
 use crate::cli::Force;
 use crate::error::CommandError;
-use crate::output::{self, exists};
+use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;
 use crate::root_files;
+use crate::signing::next_step;
 use crate::units::{local_time, parse_duration};
 
 use roles::Roles;
@@ -25,15 +26,17 @@ const DEFAULT_EXPIRES: &str = "365d";
 #[command(
     after_help = "Example:\n  kubepkg trust root new --root-key ann.pub --root-key bob.pub \
                   --root-threshold 2 --index-key release.pub",
-    after_long_help = "The root says which keys sign the index, which keys sign the next root, \
-                       and how many of them must. Clients pin the root keys once and follow \
-                       every change that enough of them signed. Only public keys are needed \
-                       here; each signer then runs `kubepkg trust sign` where the private key \
-                       is. What is written: root.yaml and root/1.yaml, the same bytes, unsigned. \
-                       A second run needs --force.\n\nExample:\n  kubepkg trust root new --root-key \
-                       ann.pub --root-key bob.pub --root-key eve.pub --root-threshold 2 \\\n      \
-                       --index-key release.pub --delegate virt=cdi,kubevirt-* --delegate-key \
-                       virt=team.pub\n  kubepkg trust sign root.yaml --key ann.key"
+    after_long_help = "\
+        Names the keys that sign the index, the keys that sign the next root, and how many \
+        of each must sign. Clients pin the root keys once and then follow every signed \
+        change. Only public keys are needed here.\n\n\
+        Writes root.yaml and root/1.yaml, unsigned; a second run needs --force. Each signer \
+        then runs `kubepkg trust sign`. Under a root the index must expire, so make it with \
+        `repo index --expires`. See docs/publishing.md.\n\n\
+        Example:\n  \
+        kubepkg trust root new --root-key ann.pub --root-key bob.pub \\\n      \
+        --root-key eve.pub --root-threshold 2 --index-key release.pub\n  \
+        kubepkg trust sign root.yaml --key ann.key"
 )]
 pub struct New {
     /// Who decides what.
@@ -54,14 +57,18 @@ pub struct New {
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg trust root next root.yaml --index-key new-release.pub",
-    after_long_help = "The next version of a root: one more than CURRENT, with what is not given \
-                       kept as it is, and a new expiry. It is accepted when enough root keys of \
-                       the version before and of the new one have signed it, so sign it with \
-                       both. What is written: root.yaml and root/N.yaml, the same bytes, \
-                       unsigned; CURRENT stays as root/N.yaml under its own number. Publish only \
-                       when it is signed.\n\nExample:\n  kubepkg trust root next root.yaml \
-                       --root-key new-ann.pub --root-key bob.pub --root-threshold 2\n  kubepkg \
-                       trust sign root.yaml --key ann.key --key new-ann.key --key bob.key"
+    after_long_help = "\
+        Writes the version after CURRENT to root.yaml and root/N.yaml, unsigned and with a \
+        new expiry. Roles that you do not name stay as they are. Enough root keys of both \
+        the old and the new version must sign it.\n\n\
+        To rotate the index key, run all three commands below, then publish root/, \
+        root.yaml, the index and its signature together. Clients refuse the repository if \
+        they see the new root before the new key has signed the index. See \
+        docs/publishing.md.\n\n\
+        Example:\n  \
+        kubepkg trust root next root.yaml --index-key new-release.pub\n  \
+        kubepkg trust sign root.yaml --key ann.key --key bob.key\n  \
+        kubepkg trust sign index.yaml --key new-release.key"
 )]
 pub struct Next {
     /// The current version
@@ -98,20 +105,27 @@ pub fn run_new(arguments: New, printer: &Printer) -> anyhow::Result<()> {
         delegations: roles.delegations(None)?,
     };
     let root = Root::first(&draft).map_err(impossible)?;
-    refuse_existing(&arguments.output, root.version, &arguments.force)?;
-    let twin = root_files::write(&arguments.output, &root)?;
-    tell(&arguments.output, twin.as_deref(), &root, None, printer);
-    Ok(())
+    let output = &arguments.output;
+    let lock = root_files::lock(output, |notice| printer.say(notice))?;
+    if !arguments.force.force {
+        output::refuse_existing(output)?;
+        refuse_existing_version(output, &root)?;
+    }
+    write(&lock, output, &root, printer)
 }
 
 /// Makes the version after the current one.
 pub fn run_next(arguments: Next, printer: &Printer) -> anyhow::Result<()> {
     let roles = arguments.roles.read()?;
+    let default = root_files::repository_folder(&arguments.current).join(CURRENT);
+    let output = arguments.output.clone().unwrap_or(default);
+    output::require(&arguments.current)?;
+    let lock = root_files::lock(&output, |notice| printer.say(notice))?;
     let current = root_files::read(&arguments.current)?;
     let before = &current.root;
     for line in root_files::missing(before, None) {
         printer.warn(&format!(
-            "version {} is not accepted by anyone yet: {line}",
+            "version {} is not accepted by anyone yet: it has {line}",
             before.version
         ));
     }
@@ -131,31 +145,15 @@ pub fn run_next(arguments: Next, printer: &Printer) -> anyhow::Result<()> {
         change.approvals.keys = Some(Vec::new());
     }
     let root = before.next(&change).map_err(impossible)?;
-    let output = arguments
-        .output
-        .clone()
-        .unwrap_or_else(|| beside(&arguments.current));
-    if !same_file(&output, &arguments.current) {
-        refuse_existing(&output, root.version, &arguments.force)?;
-    } else if !arguments.force.force {
-        // CURRENT itself is replaced only when its numbered twin keeps it
-        if let Some(next) = root_files::twin(&output, root.version)? {
-            output::refuse_existing(&next)?;
+    if !arguments.force.force {
+        // CURRENT itself may be replaced, because the chain keeps a copy of it.
+        if !same_file(&output, &arguments.current) {
+            output::refuse_existing(&output)?;
         }
+        refuse_existing_version(&output, &root)?;
     }
-    keep(&arguments.current, &output, &current, printer)?;
-    let twin = root_files::write(&output, &root)?;
-    tell(&output, twin.as_deref(), &root, Some(before), printer);
-    Ok(())
-}
-
-/// Where the next version of `current` goes: `root.yaml` of the folder the chain lies in.
-fn beside(current: &Path) -> PathBuf {
-    let folder = current.parent().unwrap_or(Path::new(""));
-    if folder.file_name().is_some_and(|name| name == "root") {
-        return folder.parent().unwrap_or(Path::new("")).join(CURRENT);
-    }
-    folder.join(CURRENT)
+    keep(&lock, &arguments.current, &output, &current, printer)?;
+    write(&lock, &output, &root, printer)
 }
 
 fn same_file(a: &Path, b: &Path) -> bool {
@@ -168,6 +166,7 @@ fn same_file(a: &Path, b: &Path) -> bool {
 /// Sees to it that the version being followed stays under its number beside the next one,
 /// whatever its file is called.
 fn keep(
+    lock: &FolderLock,
     file: &Path,
     output: &Path,
     current: &root_files::RootFile,
@@ -184,7 +183,7 @@ fn keep(
         .at(output.display())
         .hint("whoever reads this repository refuses it; find out which one is right")),
         None => {
-            if let Some(kept) = root_files::keep(output, current)? {
+            if let Some(kept) = root_files::keep(lock, output, current)? {
                 printer.say(&format!("kept version {number} as {}", kept.display()));
             }
             Ok(())
@@ -192,23 +191,24 @@ fn keep(
     }
 }
 
-fn refuse_existing(file: &Path, version: u32, force: &Force) -> Result<(), CommandError> {
-    if force.force {
+/// Refuses to replace `root/<N>.yaml`, unless a killed run of the same command left it behind.
+fn refuse_existing_version(file: &Path, root: &Root) -> Result<(), CommandError> {
+    let Some(twin) = root_files::twin(file, root.version)? else {
+        return Ok(());
+    };
+    let is_same_draft = |old: Root| {
+        old.signature_count() == 0
+            && (&old.root, &old.index) == (&root.root, &root.index)
+            && (&old.approvals, &old.delegations) == (&root.approvals, &root.delegations)
+    };
+    if !exists(&twin)? || root_files::read(&twin).is_ok_and(|old| is_same_draft(old.root)) {
         return Ok(());
     }
-    output::refuse_existing(file)?;
-    let name = file.file_name();
-    if name.is_some_and(|name| name == CURRENT) {
-        let twin = file.with_file_name("root").join(format!("{version}.yaml"));
-        if exists(&twin)? {
-            return Err(
-                CommandError::failed("this version of a root exists already")
-                    .at(twin.display())
-                    .hint("choose another folder with -o, or --force to replace it"),
-            );
-        }
-    }
-    Ok(())
+    Err(
+        CommandError::failed("this version of the root exists already")
+            .at(twin.display())
+            .hint("choose another folder with -o, or pass --force to replace it"),
+    )
 }
 
 fn until(span: Duration) -> Time {
@@ -225,21 +225,22 @@ fn impossible(error: RootError) -> CommandError {
     }
 }
 
-fn tell(file: &Path, twin: Option<&Path>, root: &Root, before: Option<&Root>, printer: &Printer) {
+fn write(lock: &FolderLock, file: &Path, root: &Root, printer: &Printer) -> anyhow::Result<()> {
+    let twin = root_files::write(lock, file, root)?;
     printer.say(&format!(
-        "wrote {}: root version {}, unsigned; sign it with kubepkg trust sign {} --key FILE",
-        root_files::told(file, twin),
+        "wrote {}: root version {}, unsigned, valid until {}",
+        root_files::describe(file, twin.as_deref()),
         root.version,
-        file.display(),
+        local_time(root.expires),
     ));
-    printer.say(&format!("valid until {}", local_time(root.expires)));
-    for line in root_files::missing(root, before) {
-        printer.say(&format!("needs {line}"));
-    }
     if twin.is_none() {
         printer.say(&format!(
-            "note: it is published under two names, root.yaml and root/{}.yaml",
+            "note: clients need it under two names, root.yaml and root/{}.yaml",
             root.version
         ));
     }
+    for line in next_step::after_root(file, root)? {
+        printer.say(&line);
+    }
+    Ok(())
 }

@@ -3,27 +3,34 @@
 pub mod memory;
 mod root;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+use kubepkg_core::text;
 use kubepkg_core::trust::{Anchor, Entry, KeySet};
+use kubepkg_core::yaml::go;
 use serde_json::{Value, json};
 
 use super::repo_config::told;
 use crate::cli::{Format, Reporting, read_trust_file};
 use crate::error::CommandError;
+use crate::output::read_file;
 use crate::printer::{Printer, table};
 use crate::root_files;
+
+/// Larger than any root or trust file, in bytes.
+const MAX_FILE: u64 = 16 * 1024 * 1024;
 
 /// Flags of `trust show`.
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg trust show root.yaml",
-    after_long_help = "With FILE: a root of trust (who may sign what, how many must, until when, \
-                       who has signed it) or a trust file. With --store: whom a mirror's store \
-                       trusts and what it accepted. With neither: what this command remembers \
-                       of the repositories it used. Nothing is judged, and nothing is \
-                       written.\n\nExample:\n  kubepkg trust show root.yaml\n  kubepkg trust show \
-                       --store /srv/mirror -o json"
+    after_long_help = "\
+        Shows a root of trust (roles, thresholds, expiry, signatures) or a trust file. With \
+        --store, shows whom a mirror's store trusts and what it accepted. With neither, \
+        shows your own trust records. Changes nothing. See docs/trust.md.\n\n\
+        Example:\n  \
+        kubepkg trust show root.yaml\n  \
+        kubepkg trust show --store /srv/mirror -o json"
 )]
 pub struct Arguments {
     /// A root or a trust file
@@ -55,17 +62,25 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     root::show(file, &read, format, printer)
 }
 
-/// Whether a file says it is a trust file. All else is taken for a root, which says better what
-/// is wrong with it.
-fn is_trust_file(file: &std::path::Path) -> Result<bool, CommandError> {
-    use std::io::Read as _;
-    let failed = |error| CommandError::io("cannot read the file", error).at(file.display());
-    let mut bytes = Vec::new();
-    std::fs::File::open(file)
-        .and_then(|open| open.take(64 * 1024).read_to_end(&mut bytes))
-        .map_err(failed)?;
-    let text = String::from_utf8_lossy(&bytes);
-    Ok(text.lines().any(|line| line.trim_end() == "kind: Trust"))
+/// Whether the file is meant as a trust file, even a faulty one. Anything else is read as a root.
+fn is_trust_file(file: &Path) -> Result<bool, CommandError> {
+    let bytes = read_file(file, MAX_FILE)?;
+    // Roots are generated, so only a typed file has a wrong encoding.
+    let Ok(text) = text::decode(&bytes) else {
+        return Ok(true);
+    };
+    let Ok(document) = go::parse(text.as_bytes()) else {
+        return Ok(!text.lines().any(|line| line.starts_with("signed:")));
+    };
+    let has = |member| document.member(member).is_some();
+    if has("packages") {
+        return Err(
+            CommandError::refused("this is an index, not a root or a trust file")
+                .at(file.display())
+                .hint(format!("kubepkg repo show {}", file.display())),
+        );
+    }
+    Ok(!has("signed") && (has("kind") || has("entries") || text.trim().is_empty()))
 }
 
 fn show_entries(entries: &[Entry], format: Format, printer: &Printer) -> anyhow::Result<()> {

@@ -3,42 +3,39 @@
 mod annotation;
 mod packages;
 
-use std::ffi::OsString;
-use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
-use kubepkg_core::api::{INDEX_KIND, PACKAGE_SOURCE_KIND};
+use kubepkg_core::api::{ApiVersionError, INDEX_KIND, PACKAGE_SOURCE_KIND};
 use kubepkg_core::index::build::MAX_SOURCE_FILE;
-use kubepkg_core::index::signature::MAX_SIGNATURE_FILE;
-use kubepkg_core::index::{Index, MAX_INDEX};
+use kubepkg_core::index::{Index, IndexError, MAX_INDEX};
 use kubepkg_core::time::Time;
-use kubepkg_core::trust::sign_index;
 use kubepkg_core::yaml::{Limits, go, strict};
 use serde::Deserialize;
 
 use self::packages::Statement;
 use crate::error::CommandError;
-use crate::output::{Pending, exists};
+use crate::output::{FolderLock, read_file};
 use crate::printer::Printer;
 use crate::root_files;
-use crate::signing::Signers;
-use crate::units::count;
+use crate::signing::{IndexFiles, Signers, WrittenIndex, next_step};
+use crate::units::{count, local_time};
 
 /// Flags of `trust sign`.
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg trust sign root.yaml --key ann.key",
-    after_long_help = "FILE is a root of trust, an index, or a file of PackageSources; what does \
-                       not read is not signed. Nobody's signature is taken away: each key adds \
-                       its own, or replaces the one it made before, so several people sign one \
-                       after the other, each where the key is. What is written: a root and its \
-                       twin root/N.yaml anew (their members sorted, without comments); for an \
-                       index FILE.sig beside it; in a file of PackageSources only the annotation \
-                       kubepkg.dev/signatures of each document, or with --approve \
-                       kubepkg.dev/approvals; `repo index` carries both on. A second run with the same key \
-                       changes nothing.\n\nExample:\n  kubepkg trust sign root.yaml --key ann.key\n  \
-                       kubepkg trust sign index.yaml --key-env RELEASE_KEY\n  kubepkg trust sign \
-                       packages/cdi.yaml --key team.key"
+    after_long_help = "\
+        Signs a root of trust, an index, or a file of PackageSources. Each key adds its \
+        signature or replaces its earlier one, so several people can sign in turn, each on \
+        their own machine.\n\n\
+        For a root, rewrites root.yaml and root/N.yaml, sorted and without comments. For an \
+        index, writes FILE.sig. For PackageSources, sets the annotation \
+        kubepkg.dev/signatures, or kubepkg.dev/approvals with --approve; `repo index` copies \
+        both into the index. See docs/publishing.md.\n\n\
+        Example:\n  \
+        kubepkg trust sign root.yaml --key ann.key\n  \
+        kubepkg trust sign index.yaml --key-env RELEASE_KEY\n  \
+        kubepkg trust sign packages/cdi.yaml --key team.key"
 )]
 pub struct Arguments {
     /// What to sign
@@ -51,16 +48,15 @@ pub struct Arguments {
     /// Variable that holds a private key (its PEM text) to sign with (repeatable)
     #[arg(long, value_name = "VARIABLE")]
     pub key_env: Vec<String>,
-    /// Approve the versions of a file of PackageSources, in place of answering for them
+    /// Approve the PackageSources in FILE, instead of signing them for a delegation
     #[arg(long)]
     pub approve: bool,
 }
 
-/// What a file is.
-enum What {
+enum FileKind {
     Root,
     Index,
-    Packages(String),
+    Packages,
 }
 
 /// Signs.
@@ -76,9 +72,8 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
         );
     }
     let file = &arguments.file;
-    let bytes = read(file)?;
-    let what = what(file, &bytes)?;
-    if arguments.approve && !matches!(what, What::Packages(_)) {
+    let kind = file_kind(file, &read_file(file, MAX_INDEX)?)?;
+    if arguments.approve && !matches!(kind, FileKind::Packages) {
         return Err(
             CommandError::usage("--approve is for versions in a file of PackageSources")
                 .at(file.display())
@@ -91,20 +86,17 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     };
     // asked for only now: nobody types a passphrase for a file that cannot be signed
     let signers = Signers::read(&arguments.key, &arguments.key_env, printer)?;
-    match what {
-        What::Root => sign_root(file, &bytes, &signers, printer),
-        What::Index => sign_the_index(file, &bytes, &signers, printer),
-        What::Packages(text) => packages::sign(file, &text, statement, &signers, printer),
+    // Each signer reads the file again under the lock, to keep what others added meanwhile.
+    let on_wait = |notice: &str| printer.say(notice);
+    let lock = match kind {
+        FileKind::Root => root_files::lock(file, on_wait)?,
+        FileKind::Index | FileKind::Packages => FolderLock::acquire(file, on_wait)?,
+    };
+    match kind {
+        FileKind::Root => sign_root(&lock, file, &signers, printer),
+        FileKind::Index => sign_index(&lock, file, &signers, printer),
+        FileKind::Packages => packages::sign(&lock, file, statement, &signers, printer),
     }
-}
-
-fn read(file: &Path) -> Result<Vec<u8>, CommandError> {
-    let failed = |error| CommandError::io("cannot read the file", error).at(file.display());
-    let mut bytes = Vec::new();
-    std::fs::File::open(file)
-        .and_then(|open| open.take(MAX_INDEX + 1).read_to_end(&mut bytes))
-        .map_err(failed)?;
-    Ok(bytes)
 }
 
 #[derive(Default, Deserialize)]
@@ -113,10 +105,10 @@ struct Probe {
     kind: String,
 }
 
-fn what(file: &Path, bytes: &[u8]) -> Result<What, CommandError> {
+fn file_kind(file: &Path, bytes: &[u8]) -> Result<FileKind, CommandError> {
     // the others are small
     if bytes.len() > MAX_SOURCE_FILE {
-        return Ok(What::Index);
+        return Ok(FileKind::Index);
     }
     let limits = Limits {
         bytes: MAX_SOURCE_FILE,
@@ -124,22 +116,22 @@ fn what(file: &Path, bytes: &[u8]) -> Result<What, CommandError> {
     };
     if let Ok(document) = go::Document::read(bytes, &limits) {
         if document.root().member("signed").is_some() {
-            return Ok(What::Root);
+            return Ok(FileKind::Root);
         }
         let probe = document.decode::<Probe>(document.root());
         if probe.is_ok_and(|probe| probe.value.kind == INDEX_KIND) {
-            return Ok(What::Index);
+            return Ok(FileKind::Index);
         }
     }
-    let text = str::from_utf8(bytes).unwrap_or_default();
-    let documents = strict::documents(text, &limits).map_err(|error| {
+    let text = packages::decode(file, bytes)?;
+    let documents = strict::documents(&text, &limits).map_err(|error| {
         CommandError::refused(format!("this file does not read: {error}"))
             .at(file.display())
             .because(error)
     })?;
     let ours = |document: &strict::Document<'_>| document.kind() == Some(PACKAGE_SOURCE_KIND);
     if documents.iter().any(ours) {
-        return Ok(What::Packages(text.to_owned()));
+        return Ok(FileKind::Packages);
     }
     Err(
         CommandError::usage("this is neither a root, an index nor PackageSources")
@@ -148,17 +140,13 @@ fn what(file: &Path, bytes: &[u8]) -> Result<What, CommandError> {
 }
 
 fn sign_root(
+    lock: &FolderLock,
     file: &Path,
-    bytes: &[u8],
     signers: &Signers,
     printer: &Printer,
 ) -> anyhow::Result<()> {
-    let mut root = root_files::parse(bytes, file)?;
-    let before = match root.version {
-        1 => None,
-        version => root_files::version_beside(file, version - 1)?,
-    };
-    let before = before.map(|file| file.root);
+    let mut root = root_files::read(file)?.root;
+    let before = root_files::previous(file, &root)?;
     for (id, key) in signers.keys() {
         let role = root.root.ids().contains(id)
             || before
@@ -178,7 +166,7 @@ fn sign_root(
         root.sign(key)
             .map_err(|error| CommandError::failed("cannot sign").because(error))?;
     }
-    let twin = root_files::write(file, &root)?;
+    let twin = root_files::write(lock, file, &root)?;
     printer.say(&format!(
         "root version {} now has {}",
         root.version,
@@ -186,67 +174,49 @@ fn sign_root(
     ));
     printer.say(&format!(
         "wrote {}",
-        root_files::told(file, twin.as_deref())
+        root_files::describe(file, twin.as_deref())
     ));
-    let missing = root_files::missing(&root, before.as_ref());
-    for line in &missing {
-        printer.say(&format!("needs {line}"));
-    }
-    if missing.is_empty() {
-        printer.say("it is signed by enough keys; it can be published");
+    for line in next_step::after_root(file, &root)? {
+        printer.say(&line);
     }
     Ok(())
 }
 
-fn sign_the_index(
+fn sign_index(
+    lock: &FolderLock,
     file: &Path,
-    bytes: &[u8],
     signers: &Signers,
     printer: &Printer,
 ) -> anyhow::Result<()> {
-    let index = Index::read(bytes).map_err(|error| {
-        CommandError::refused("what does not read is not signed")
-            .at(file.display())
-            .because(error)
-    })?;
-    if let Some(expires) = index.expires.filter(|expires| *expires <= Time::now()) {
-        printer.warn(&format!(
-            "this index expired {}",
-            crate::units::local_time(expires)
-        ));
-    }
-    root_files::check_signers(file, index.expires, signers, printer)?;
-    let mut name = OsString::from(file);
-    name.push(".sig");
-    let signature = PathBuf::from(name);
-    let mut signed = match exists(&signature)? {
-        true => Some(read_signature(&signature)?),
-        false => None,
+    let files = &IndexFiles::at(file);
+    let text = &files.read()?;
+    let sign = || files.add_signatures(lock, text, signers.keys().map(|(_, key)| key));
+    let expires = match Index::read(text) {
+        Ok(index) => index.expires,
+        // A signature covers bytes, and the machine that holds a key may run an older release.
+        Err(IndexError::ApiVersion(error @ ApiVersionError::Newer(_))) => {
+            sign()?;
+            let file = file.display();
+            printer.warn(&format!(
+                "signed {file} without checking its content: {error}"
+            ));
+            return Ok(());
+        }
+        Err(error) => {
+            let refusal = CommandError::refused("cannot sign an index that is not valid");
+            return Err(refusal.at(file.display()).because(error).into());
+        }
     };
-    for (_, key) in signers.keys() {
-        let text = sign_index(signed.as_deref(), bytes, key).map_err(|error| {
-            CommandError::refused("the signature file that is there does not read")
-                .at(signature.display())
-                .because(error)
-                .hint("remove it, then sign again")
-        })?;
-        signed = Some(text.into_bytes());
+    if let Some(expires) = expires.filter(|expires| *expires <= Time::now()) {
+        printer.warn(&format!("this index expired {}", local_time(expires)));
     }
-    Pending::write(&signature, &signed.unwrap_or_default(), 0o644)?.replace()?;
-    printer.say(&format!(
-        "signed {} in {} with key {}",
-        file.display(),
-        signature.display(),
-        signers.ids()
-    ));
-    Ok(())
-}
-
-fn read_signature(file: &Path) -> Result<Vec<u8>, CommandError> {
-    let failed = |error| CommandError::io("cannot read the signature", error).at(file.display());
-    let mut bytes = Vec::new();
-    std::fs::File::open(file)
-        .and_then(|open| open.take(MAX_SIGNATURE_FILE + 1).read_to_end(&mut bytes))
-        .map_err(failed)?;
-    Ok(bytes)
+    let root = root_files::beside_index(file)?;
+    sign()?;
+    let written = WrittenIndex {
+        files,
+        text,
+        expires,
+        root,
+    };
+    Ok(written.report(signers, printer)?)
 }

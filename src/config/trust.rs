@@ -4,7 +4,7 @@ use std::path::Path;
 
 use kubepkg_core::keys::PublicKey;
 use kubepkg_core::location::CanonicalUrl;
-use kubepkg_core::trust::{Anchor, Entry, KeySet};
+use kubepkg_core::trust::{Anchor, Entry, KeySet, non_empty_list};
 use serde::{Deserialize, Serialize};
 
 use crate::cli::{bad_key, read_key_file};
@@ -16,6 +16,7 @@ use crate::error::CommandError;
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ConfigTrust {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(deserialize_with = "non_empty_list")]
     keys: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     threshold: Option<u32>,
@@ -28,6 +29,7 @@ pub struct ConfigTrust {
 #[derive(Clone, Debug, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct RootKeys {
+    #[serde(deserialize_with = "non_empty_list")]
     keys: Vec<String>,
     threshold: u32,
 }
@@ -62,7 +64,7 @@ impl ConfigTrust {
             (None, false, false) => {
                 Anchor::Keys(key_set(&self.keys, self.threshold.unwrap_or(1), folder)?)
             }
-            (None, true, true) => Anchor::Unsigned,
+            (None, true, true) if self.threshold.is_none() => Anchor::Unsigned,
             _ => {
                 return Err(CommandError::usage(
                     "it is not clear who is trusted: give one of keys, root, allowUnsigned",

@@ -391,7 +391,7 @@ fn an_older_base_than_the_one_accepted_is_not_continued() {
     publisher
         .index(&["--force"])
         .ok()
-        .says("1 version of the index that is replaced is not in the new one");
+        .says("the new index drops 1 version of the one it replaces");
 }
 
 #[test]
@@ -411,7 +411,7 @@ fn whoever_signs_an_index_is_told_when_the_root_beside_it_says_otherwise() {
     publisher
         .index(&["--expires", "90d"])
         .ok()
-        .says("is no index key of root.yaml version 1");
+        .says("is not an index key of root.yaml version 1");
     let withdraw = [
         "repo",
         "withdraw",
@@ -424,7 +424,7 @@ fn whoever_signs_an_index_is_told_when_the_root_beside_it_says_otherwise() {
     publisher
         .run(&withdraw)
         .ok()
-        .says("is no index key of root.yaml version 1");
+        .says("is not an index key of root.yaml version 1");
     let none = [
         "repo",
         "withdraw",

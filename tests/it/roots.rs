@@ -59,8 +59,8 @@ fn office(signers: [&Signer; 3], release: &Signer) -> Scratch {
     office
         .run(&[&call[..], &["--root-threshold", "2"]].concat())
         .ok()
-        .says("wrote root.yaml and root/1.yaml (the same bytes; publish both): root version 1, unsigned")
-        .says("needs 0 of 2 signatures by the root keys of version 1");
+        .says("wrote root.yaml and root/1.yaml (the same bytes): root version 1, unsigned")
+        .says("has 0 of the 2 signatures it needs from the root keys of version 1");
     office
 }
 
@@ -71,7 +71,7 @@ fn two_of_three_sign_on_their_own_machines() {
     assert_eq!(office.read("root.yaml"), office.read("root/1.yaml"));
     ann.signs(&office, "root.yaml")
         .says("root version 1 now has 1 signature\n")
-        .says("needs 1 of 2 signatures");
+        .says("has 1 of the 2 signatures it needs");
     // one person cannot be two
     ann.signs(&office, "root.yaml")
         .says("root version 1 now has 1 signature\n");
@@ -140,8 +140,8 @@ fn a_key_is_changed_with_the_consent_of_old_and_new() {
         .run(&call)
         .ok()
         .says("root version 2, unsigned")
-        .says("needs 0 of 2 signatures by the root keys of version 2")
-        .says("needs 0 of 2 signatures by the root keys of version 1");
+        .says("has 0 of the 2 signatures it needs from the root keys of version 2")
+        .says("has 0 of the 2 signatures it needs from the root keys of version 1");
     assert_eq!(
         office.read("root/1.yaml"),
         first,
@@ -169,7 +169,7 @@ fn a_key_is_changed_with_the_consent_of_old_and_new() {
             "ann.key",
         ])
         .ok()
-        .says("needs 1 of 2 signatures by the root keys of version 1");
+        .says("has 1 of the 2 signatures it needs from the root keys of version 1");
     assert_eq!(
         office.read("root.yaml"),
         office.read("root/2.yaml"),
@@ -349,7 +349,7 @@ fn what_does_not_read_is_not_signed() {
         .says("where: b.yaml");
     scratch.write("c.yaml", "kind: RepositoryIndex\npackages: 1\n");
     sign("c.yaml")
-        .fails(3, "what does not read is not signed")
+        .fails(3, "cannot sign an index")
         .says("where: c.yaml");
     scratch.write("d.yaml", "kind: PackageSource\nsurprise: 1\n");
     sign("d.yaml").fails(3, "surprise");

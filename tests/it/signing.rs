@@ -60,12 +60,12 @@ fn each_key_adds_its_signature_to_an_index() {
     scratch
         .run(&["trust", "sign", "index.yaml", "--key", "two.key"])
         .ok()
-        .says("is no index key of root.yaml version 1")
+        .says("is not an index key of root.yaml version 1")
         .says("an index must expire");
     scratch.write("index.yaml.sig", "damaged");
     scratch
         .run(&["trust", "sign", "index.yaml", "--key", "two.key"])
-        .fails(3, "the signature file that is there does not read");
+        .fails(3, "cannot read the existing signature file");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use kubepkg_bundler::repositories::{Accepted, Chain, How, Place, entries, load_i
 use kubepkg_core::error::{Classify, Kind};
 use kubepkg_core::index::{Index, MAX_INDEX};
 use kubepkg_core::time::Time;
-use kubepkg_core::trust::{Clock, Entry, Remembered};
+use kubepkg_core::trust::{Anchor, Clock, Entry, Remembered, TrustError};
 use kubepkg_remote::Client;
 
 use crate::cli::{Trust, repository_url};
@@ -54,7 +54,6 @@ pub async fn load(
     // until somebody is found to vouch for it, only when it was made is taken from it
     let plain = Index::read(&bytes).map_err(|error| CommandError::of(&error).under(text))?;
     let state = State::of_user(printer);
-    state.check_writable()?;
     let places = places(client, std::slice::from_ref(&url)).await?;
     let [place] = places.as_slice() else {
         return Ok(Base::Missing);
@@ -72,6 +71,9 @@ pub async fn load(
                 checked: false,
             });
         }
+        if !nameless {
+            state.check_writable()?;
+        }
         let entries = entries(
             &trust.given()?,
             std::slice::from_ref(place),
@@ -81,7 +83,9 @@ pub async fn load(
         let Some(entry) = entries.first() else {
             return Ok(Base::Missing);
         };
-        let (accepted, after) = judge(client, place, entry, &before, plain.generated).await?;
+        let (accepted, after) = judge(client, place, entry, &before, plain.generated)
+            .await
+            .map_err(|error| with_publisher_hint(error, entry))?;
         if !nameless && !state.save(&before, &after)? {
             continue;
         }
@@ -105,6 +109,29 @@ pub async fn load(
         });
     }
     Err(busy().into())
+}
+
+/// The usual hints say "ask the publisher". Here the user is the publisher.
+fn with_publisher_hint(error: CreateError, entry: &Entry) -> anyhow::Error {
+    let (CreateError::Trust { source, .. }, Anchor::Root(_)) = (&error, &entry.anchor) else {
+        return error.into();
+    };
+    let hint = match **source {
+        TrustError::Untrusted { .. } | TrustError::TooFew { .. } => {
+            "if the root names a new index key, check that this is the index you published, then \
+             sign it first: kubepkg trust sign index.yaml --key NEW.key"
+        }
+        TrustError::RootUnsigned { .. } => {
+            "check the root keys that you gave; sign a new root first: kubepkg trust sign \
+             root.yaml --key ROOT.key"
+        }
+        TrustError::NoExpiry { .. } => {
+            "merge it once with --public-key INDEX.pub in place of the root keys, and with \
+             --expires 90d"
+        }
+        _ => return error.into(),
+    };
+    CommandError::of(&error).hint(hint).into()
 }
 
 /// What came out, and what to remember. What has expired is judged as of when it was made, and

@@ -1,11 +1,13 @@
 //! Charts of an index: fetched to be pinned, or to be compared with their pins.
 
 use kubepkg_core::digest::Digest;
+use kubepkg_core::error::shown;
 use kubepkg_core::index::build::{Draft, DraftChart};
 use kubepkg_core::location::CanonicalUrl;
 use kubepkg_remote::Client;
 use tokio::task::JoinSet;
 
+use crate::cli::has_unused_parts;
 use crate::error::CommandError;
 use crate::printer::Printer;
 
@@ -56,6 +58,20 @@ async fn each(
             url: fetched.url.to_string(),
         })?;
         done += 1;
+    }
+}
+
+/// Warns of chart URLs that may hold a secret, because the index repeats them in full.
+pub fn warn_of_secrets(draft: &Draft, printer: &Printer) {
+    for DraftChart { chart, .. } in draft.charts() {
+        if has_unused_parts(&chart.repository) {
+            printer.warn(&format!(
+                "the URL of chart {} has a password or query, which everyone who reads the index \
+                 or a bundle will see; if it is a secret, remove it from the package and give the \
+                 full URL to `helm repo add`, where kubepkg finds it",
+                shown(&chart.name)
+            ));
+        }
     }
 }
 

@@ -9,7 +9,7 @@ use kubepkg_core::trust::{Delegation, DelegationDraft, RoleChange, Root};
 use crate::cli::read_public_key;
 use crate::error::CommandError;
 
-const ROLES: &str = "Who decides";
+const ROLES: &str = "Roles";
 
 /// Keys and thresholds of roles and delegations.
 #[derive(Debug, clap::Args)]

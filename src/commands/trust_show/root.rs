@@ -16,11 +16,7 @@ use crate::units::{count, local_time};
 /// Shows the root in `file`.
 pub fn show(file: &Path, read: &RootFile, format: Format, printer: &Printer) -> anyhow::Result<()> {
     let root = &read.root;
-    let before = match root.version {
-        1 => None,
-        version => root_files::version_beside(file, version - 1)?,
-    };
-    let before = before.map(|file| file.root);
+    let before = root_files::previous(file, root)?;
     let missing = root_files::missing(root, before.as_ref());
     if let Some(twin) = root_files::twin(file, root.version)?
         && std::fs::read(&twin).ok().as_deref() != Some(read.bytes.as_slice())
@@ -111,7 +107,7 @@ fn text(root: &Root, before: Option<&Root>, missing: &[String]) -> String {
     parts.push(table(&["KEY", "THIS ROOT"], &keys));
     match missing.is_empty() {
         true => parts.push("signed by enough of its keys".to_owned()),
-        false => parts.extend(missing.iter().map(|line| format!("needs {line}"))),
+        false => parts.extend(missing.iter().map(|line| format!("it has {line}"))),
     }
     parts.join("\n\n")
 }

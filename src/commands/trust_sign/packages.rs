@@ -1,16 +1,18 @@
 //! Signing the versions in a file of PackageSources: for a delegation, or as an approval.
 
+use std::borrow::Cow;
 use std::path::Path;
 
 use kubepkg_core::api::{APPROVALS_ANNOTATION, PackageSource, SIGNATURES_ANNOTATION};
-use kubepkg_core::index::build::{self, Found};
+use kubepkg_core::index::build::{self, Found, MAX_SOURCE_FILE};
+use kubepkg_core::text;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{Named, sign_approval, sign_version};
 use serde::{Deserialize, Serialize};
 
 use super::annotation;
 use crate::error::CommandError;
-use crate::output::Pending;
+use crate::output::{FolderLock, read_file};
 use crate::printer::Printer;
 use crate::signing::Signers;
 
@@ -32,20 +34,33 @@ impl Statement {
     }
 }
 
+/// Returns the text in `bytes`, the content of `file`.
+pub fn decode<'b>(file: &Path, bytes: &'b [u8]) -> Result<Cow<'b, str>, CommandError> {
+    text::decode(bytes).map_err(|error| CommandError::usage(error.to_string()).at(file.display()))
+}
+
 /// Signs every version of the file.
 pub fn sign(
+    lock: &FolderLock,
     file: &Path,
-    text: &str,
     statement: Statement,
     signers: &Signers,
     printer: &Printer,
 ) -> anyhow::Result<()> {
     let name = file.display().to_string();
-    let found = build::read_file(&name, text)?;
+    let bytes = read_file(file, MAX_SOURCE_FILE as u64)?;
+    let decoded = decode(file, &bytes)?;
+    let found = build::read_file(&name, &decoded)?;
+    // Editing the original keeps its byte order mark and its CRLF line ends.
+    let original = str::from_utf8(&bytes).ok().filter(|text| {
+        text.trim_start_matches('\u{FEFF}')
+            .lines()
+            .eq(decoded.lines())
+    });
     for one in &found {
         signable(one)?;
     }
-    let mut changed = text.to_owned();
+    let mut changed = original.unwrap_or(&decoded).to_owned();
     let mut lines = Vec::new();
     // from the last one up, so that the lines of those before stay where they are
     for one in found.iter().rev() {
@@ -58,17 +73,21 @@ pub fn sign(
         });
     }
     check(&name, &changed, &found, statement, signers)?;
-    Pending::write(file, changed.as_bytes(), 0o644)?.replace()?;
+    lock.stage(file, changed.as_bytes())?.replace()?;
     for line in lines.iter().rev() {
         printer.say(line);
     }
     printer.say(&format!(
-        "{name} carries {} of key {}; nothing else in it was changed",
+        "{name} carries {} of key {}; {}",
         match statement {
             Statement::Approval(_) => "the approval",
             Statement::Version => "the signatures",
         },
-        signers.ids()
+        signers.ids(),
+        match original {
+            Some(_) => "nothing else in it was changed",
+            None => "it is now saved as plain UTF-8",
+        }
     ));
     Ok(())
 }
