@@ -75,6 +75,8 @@ fn talos(address: &Address) -> Markup {
                 --patch @2-clear.yaml --patch @registry-mirrors.yaml"
             }
         }
+        p { "For " code { "talosctl gen config --config-patch" } ", the last patch is enough:" }
+        pre.copy { code { (address.curl(" -o registry-mirrors.yaml", "/node-config/talos")) } }
     }
 }
 
