@@ -5,16 +5,16 @@
 //! network gave them, without a copy, and never more than a few, so that memory does not
 //! depend on the size of the blob.
 
+mod writer;
+
 use std::io;
 
 use bytes::Bytes;
 use futures_util::Stream;
 use futures_util::stream;
 use http::{HeaderMap, HeaderValue, StatusCode, header};
-use kubepkg_core::digest::{Algorithm, Hasher};
+use kubepkg_core::digest::Hasher;
 use kubepkg_core::{Descriptor, Digest, Reference};
-use tokio::sync::mpsc;
-use tokio::task::JoinHandle;
 use url::Url;
 
 use super::endpoint::{Endpoint, Purpose};
@@ -23,12 +23,10 @@ use crate::error::{Fault, RemoteError, shown_url};
 use crate::http::{Answer, Ask, Way};
 use crate::options::Progress;
 use crate::retry::Tries;
+use writer::{Batch, Writer};
 
 /// Bytes that are handed to the other side at once: enough that waking it costs nothing.
 const BATCH: usize = 256 << 10;
-
-/// Batches that wait: one while one is worked on keeps both sides busy.
-const WAITING: usize = 2;
 
 /// A download that got on by this much before it broke has not failed; it starts to count
 /// its tries anew.
@@ -42,10 +40,27 @@ pub trait BlobSink: Send + 'static {
     /// # Errors
     /// Ends the download.
     fn write_at(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()>;
+
+    /// Returns how many bytes of the blob the sink already holds, and a hasher that has seen
+    /// exactly those. [`Registry::download`] asks once and fetches only the rest. If the digest
+    /// does not match in the end, it starts over.
+    fn take_prefix(&mut self) -> Option<(u64, Hasher)> {
+        None
+    }
+
+    /// Whether writes only copy to memory or the page cache. Small blobs are then written by the
+    /// receiving task instead of a blocking thread.
+    fn writes_to_memory(&self) -> bool {
+        false
+    }
 }
 
 /// Memory, for blobs that are known to be small.
 impl BlobSink for Vec<u8> {
+    fn writes_to_memory(&self) -> bool {
+        true
+    }
+
     fn write_at(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()> {
         let offset = usize::try_from(offset).map_err(io::Error::other)?;
         self.truncate(offset);
@@ -83,16 +98,24 @@ impl Registry {
         progress: &dyn Progress,
     ) -> Result<S, RemoteError> {
         let what = format!("{}@{}", reference.repository(), blob.digest);
+        let mut prefix = sink
+            .take_prefix()
+            .filter(|(length, _)| *length <= blob.size);
         let mut once_more = true;
         loop {
+            let resumed = prefix.is_some();
             let (filled, got) = self
-                .receive(&mut servers, &what, blob, sink, progress)
+                .receive(&mut servers, &what, blob, sink, prefix.take(), progress)
                 .await?;
             if got == blob.digest {
                 return Ok(filled);
             }
             sink = filled;
             progress.again(blob.size);
+            if resumed {
+                // The prefix may be at fault, so this does not count against the server.
+                continue;
+            }
             let place = servers.at().place(&what);
             tracing::warn!(place, %got, "wrong content, fetching it once more");
             let (expected, got) = (Box::new(blob.digest), Box::new(got));
@@ -123,7 +146,7 @@ impl Registry {
             return Err(RemoteError::new(crate::error::shown(url), fault));
         };
         let place = shown_url(&url);
-        let mut writer = Writer::start(sink, blob.digest.algorithm());
+        let mut writer = Writer::start(sink, blob, None);
         let mut have = (0, 0);
         let mut received = Ok(End::Body);
         if blob.size > 0 {
@@ -234,11 +257,13 @@ impl Registry {
         what: &str,
         blob: &Descriptor,
         sink: S,
+        prefix: Option<(u64, Hasher)>,
         progress: &dyn Progress,
     ) -> Result<(S, Digest), RemoteError> {
-        let mut writer = Writer::start(sink, blob.digest.algorithm());
+        let offset = prefix.as_ref().map_or(0, |(length, _)| *length);
+        let mut writer = Writer::start(sink, blob, prefix);
         let received = self
-            .receive_of(servers, what, blob, &mut writer, progress)
+            .receive_of(servers, what, blob, &mut writer, offset, progress)
             .await;
         // also where it failed: nobody else may write to this place before this one is done
         let written = writer.finish().await;
@@ -253,9 +278,10 @@ impl Registry {
         what: &str,
         blob: &Descriptor,
         writer: &mut Writer<S>,
+        offset: u64,
         progress: &dyn Progress,
     ) -> Result<(), RemoteError> {
-        let (mut have, mut furthest) = (0, 0);
+        let (mut have, mut furthest) = (offset, offset);
         while have < blob.size {
             let place = servers.at().place(what);
             let at = At::Registry(servers.at());
@@ -480,68 +506,6 @@ fn check_range(headers: &HeaderMap, offset: u64, size: u64) -> Result<(), Fault>
     }
 }
 
-/// Chunks that follow each other.
-struct Batch {
-    offset: u64,
-    bytes: usize,
-    chunks: Vec<Bytes>,
-}
-
-impl Batch {
-    fn at(offset: u64) -> Batch {
-        Batch {
-            offset,
-            bytes: 0,
-            chunks: Vec::new(),
-        }
-    }
-
-    fn push(&mut self, chunk: Bytes) {
-        self.bytes += chunk.len();
-        self.chunks.push(chunk);
-    }
-}
-
-/// The side that hashes and writes.
-struct Writer<S> {
-    batches: mpsc::Sender<Batch>,
-    thread: JoinHandle<io::Result<(S, Digest)>>,
-}
-
-impl<S: BlobSink> Writer<S> {
-    fn start(mut sink: S, algorithm: Algorithm) -> Writer<S> {
-        let (batches, mut waiting) = mpsc::channel::<Batch>(WAITING);
-        let thread = tokio::task::spawn_blocking(move || {
-            let mut hasher = Hasher::new(algorithm);
-            let mut next = 0;
-            while let Some(batch) = waiting.blocking_recv() {
-                if batch.offset != next {
-                    // The other side started over.
-                    hasher = Hasher::new(algorithm);
-                    next = batch.offset;
-                }
-                for chunk in batch.chunks {
-                    hasher.update(&chunk);
-                    sink.write_at(next, &chunk)?;
-                    next += chunk.len() as u64;
-                }
-            }
-            Ok((sink, hasher.finish()))
-        });
-        Writer { batches, thread }
-    }
-
-    /// Hands on a batch; false when the sink has failed.
-    async fn take(&mut self, batch: Batch) -> bool {
-        self.batches.send(batch).await.is_ok()
-    }
-
-    async fn finish(self) -> io::Result<(S, Digest)> {
-        drop(self.batches);
-        self.thread.await.map_err(io::Error::other)?
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -570,18 +534,5 @@ mod tests {
             assert!(range(bad).is_err(), "{bad}");
         }
         assert!(check_range(&HeaderMap::new(), 10, 100).is_err());
-    }
-
-    #[tokio::test]
-    async fn the_writer_hashes_anew_after_a_start_over() {
-        let mut writer = Writer::start(Vec::new(), Algorithm::Sha256);
-        for (offset, text) in [(0, "wro"), (3, "ng"), (0, "ri"), (2, "ght")] {
-            let mut batch = Batch::at(offset);
-            batch.push(Bytes::from(text));
-            assert!(writer.take(batch).await);
-        }
-        let (sink, digest) = writer.finish().await.unwrap();
-        assert_eq!(sink, b"right");
-        assert_eq!(digest, Digest::sha256(b"right"));
     }
 }
