@@ -154,3 +154,13 @@ fn the_bundle_made_again_is_the_same() {
     let same = made == std::fs::read(golden("site.tar")).unwrap();
     assert!(same, "other bytes than the golden bundle");
 }
+
+#[test]
+fn a_bundle_with_an_unnamed_sparse_image_is_verified_and_imported() {
+    let (scratch, bundle) = (Scratch::new(), shown(&golden("one-platform.tar")));
+    let allow = "--allow-unpinned-images";
+    scratch.run(&["bundle", "verify", &bundle, allow]).ok();
+    scratch
+        .run(&["bundle", "import", &bundle, "--store=store", allow])
+        .ok();
+}

@@ -62,9 +62,9 @@
 //!
 //! * each image of the head, with its whole reference (tag and digest) in
 //!   `org.opencontainers.image.ref.name` and, when it has a tag, `host/path:tag` in
-//!   `io.containerd.image.name`: the name under which a runtime will be asked for it. An image
-//!   that is `sparse`, or a file, has its reference in `dev.kubepkg.reference` only: a runtime that imports
-//!   it by name fails over what is not there;
+//!   `io.containerd.image.name`: the name under which a runtime will be asked for it. A file
+//!   has its reference in `dev.kubepkg.reference` only. A `sparse` image has it there too, and
+//!   has the other two names only with the feature `sparse-image-names`;
 //! * charts and trees, and then referrers, by digest. Charts and trees have their place in a
 //!   mirror in `dev.kubepkg.reference`, not in the annotations above: a runtime that imports the
 //!   file takes everything with such a name for an image and fails to unpack it. A referrer is
@@ -84,6 +84,9 @@
 //! * `sparse-indexes`: of images for several platforms only those of the head's `platforms`
 //!   travel, by the rule of [`crate::sparse`]; or an attestation its registry does not have is
 //!   left out, as a hole of kind `attestation`. Images that lack something say `sparse`.
+//! * `sparse-image-names`: `index.json` names sparse images, so that runtimes import them.
+//! * `discovered-images`: a package whose spec lists no images may be among the `packages` of an
+//!   image, because the image was found in its charts. Nothing signed backs that claim.
 //! * `foreign-layers`: layers that may not be distributed are left where their manifests say
 //!   they are. Those that are among the blobs travel all the same.
 //! * `unpackaged-content`: images and charts that belong to no package, with an empty list of
@@ -172,7 +175,19 @@ pub const MAX_REFERRER_DEPTH: usize = 3;
 pub const MAX_REFERRERS: usize = 64;
 
 /// The required features this code knows.
-pub const FEATURES: &[&str] = &[FOREIGN_LAYERS, SPARSE_INDEXES, UNPACKAGED_CONTENT];
+pub const FEATURES: &[&str] = &[
+    DISCOVERED_IMAGES,
+    FOREIGN_LAYERS,
+    SPARSE_IMAGE_NAMES,
+    SPARSE_INDEXES,
+    UNPACKAGED_CONTENT,
+];
+
+/// Images that were found in the charts of packages that pin none.
+pub const DISCOVERED_IMAGES: &str = "discovered-images";
+
+/// `index.json` names sparse images. Readers recompute that file, so they must know this.
+pub const SPARSE_IMAGE_NAMES: &str = "sparse-image-names";
 
 /// Layers that may not be distributed are not carried.
 pub const FOREIGN_LAYERS: &str = "foreign-layers";

@@ -129,7 +129,7 @@ pub struct HeadPackage {
     /// The variants whose requirements travel along, sorted.
     #[serde(deserialize_with = "bounded::<_, _, FEW>")]
     pub variants: Vec<String>,
-    /// It has charts or trees, pins no images, and the user said that it has none.
+    /// It has charts or trees, pins no images, and the bundle carries none for it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub no_images: bool,
 }
@@ -536,6 +536,12 @@ impl Head {
     /// Whether readers must know the feature `name`.
     pub fn requires(&self, name: &str) -> bool {
         self.requires.iter().any(|feature| feature == name)
+    }
+
+    /// Whether import accepts this bundle only with a signature. Next to packages,
+    /// `--allow-unpinned-images` covers their images and nothing else.
+    pub fn needs_signature(&self) -> bool {
+        self.has_unpackaged() && !self.repositories.is_empty()
     }
 
     /// Whether something in it belongs to no package.

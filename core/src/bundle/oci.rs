@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde::Serialize;
-
 use super::error::FormatError;
+use super::format::SPARSE_IMAGE_NAMES;
 use super::head::{Head, HeadImage};
 use super::json;
 use crate::descriptor::{Descriptor, media_type};
@@ -22,18 +21,11 @@ const IMAGE_NAME: &str = "io.containerd.image.name";
 /// Place of a chart, a tree or an image in part; no tool takes it for the name of an image.
 const REFERENCE: &str = "dev.kubepkg.reference";
 
-#[derive(Serialize)]
-#[serde(rename_all = "camelCase")]
-struct Index {
-    schema_version: u32,
-    media_type: &'static str,
-    manifests: Vec<Descriptor>,
-}
-
 /// Content of `index.json`.
 pub(super) fn index(head: &Head) -> Result<Vec<u8>, FormatError> {
     let mut manifests = Vec::new();
-    manifests.extend(head.images.iter().map(image));
+    let name_sparse = head.requires(SPARSE_IMAGE_NAMES);
+    manifests.extend(head.images.iter().map(|entry| image(entry, name_sparse)));
     for chart in &head.charts {
         let annotations = match mirror_chart(&chart.repository, &chart.name) {
             Ok(repository) => named(REFERENCE, format!("{repository}:{}", chart.tag())),
@@ -52,26 +44,25 @@ pub(super) fn index(head: &Head) -> Result<Vec<u8>, FormatError> {
             manifests.push(referrer.manifest.clone());
         }
     }
-    let index = Index {
-        schema_version: 2,
-        media_type: media_type::OCI_INDEX,
-        manifests,
-    };
-    let mut out = Vec::new();
-    json::write(&index, &mut out)?;
+    // Entry by entry, with the keys in byte order: a JSON tree of all entries takes 2 kB for each.
+    let mut out = br#"{"manifests":"#.to_vec();
+    json::write_list(&manifests, &mut out)?;
+    out.extend_from_slice(br#","mediaType":"#);
+    json::write(&media_type::OCI_INDEX, &mut out)?;
+    out.extend_from_slice(br#","schemaVersion":2}"#);
     Ok(out)
 }
 
-fn image(image: &HeadImage) -> Descriptor {
-    // Under the name of an image, runtimes want all of its index (containerd #11344), and
-    // something they can unpack.
-    if image.sparse || image.file.is_some() {
-        return annotated(
-            &image.manifest,
-            named(REFERENCE, image.reference.to_string()),
-        );
+fn image(image: &HeadImage, name_sparse: bool) -> Descriptor {
+    let reference = image.reference.to_string();
+    // Runtimes try to unpack everything that has the name of an image.
+    if image.file.is_some() || (image.sparse && !name_sparse) {
+        return annotated(&image.manifest, named(REFERENCE, reference));
     }
-    let mut annotations = named(REF_NAME, image.reference.to_string());
+    let mut annotations = named(REF_NAME, reference.clone());
+    if image.sparse {
+        annotations.insert(REFERENCE.to_owned(), reference);
+    }
     if let Some(tag) = image.reference.tag().filter(|_| !image.untagged) {
         annotations.insert(
             IMAGE_NAME.to_owned(),

@@ -8,6 +8,7 @@ mod artifact;
 mod files;
 mod gzip;
 mod pack;
+mod read;
 mod tar;
 mod unpacked;
 
@@ -18,6 +19,7 @@ use crate::error::{Classify, Kind, shown};
 
 pub use artifact::{Artifact, CONTENT_DIGEST, artifact, content_digest, layer};
 pub use pack::{Packed, pack};
+pub use read::read_files;
 pub use unpacked::Unpacked;
 
 /// Largest tree, as its archive before compression. Whoever unpacks one accepts as much.

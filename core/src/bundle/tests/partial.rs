@@ -3,7 +3,9 @@
 
 use super::sample::{IMAGE_CONFIG, Sample};
 use crate::bundle::FormatError;
-use crate::bundle::format::{FOREIGN_LAYERS, SPARSE_INDEXES, UNPACKAGED_CONTENT};
+use crate::bundle::format::{
+    FOREIGN_LAYERS, SPARSE_IMAGE_NAMES, SPARSE_INDEXES, UNPACKAGED_CONTENT,
+};
 use crate::bundle::head::{ATTESTATION, Class, Head, Hole, REFERRERS};
 use crate::bundle::verify::{Closure, ClosureError, Fault, closure, placements};
 use crate::descriptor::{Descriptor, media_type};
@@ -137,11 +139,17 @@ fn an_image_says_itself_that_it_is_sparse() {
     ));
     whole.head.images[0].sparse = false;
     walk(&whole).unwrap();
-    // and has no name by which a runtime would import it
-    let sample = sparse(&[elsewhere("1", "linux/arm64")]);
+}
+
+#[test]
+fn a_sparse_image_is_named_only_with_the_feature() {
+    let mut sample = sparse(&[elsewhere("1", "linux/arm64")]);
     let index = crate::bundle::oci::index(&sample.head).unwrap();
     let index = String::from_utf8(index).unwrap();
     assert!(!index.contains("ref.name") && index.contains("dev.kubepkg.reference"));
+    require(&mut sample.head, SPARSE_IMAGE_NAMES);
+    let index = crate::bundle::oci::index(&sample.head).unwrap();
+    assert!(String::from_utf8(index).unwrap().contains("ref.name"));
 }
 
 #[test]

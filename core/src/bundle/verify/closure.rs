@@ -10,7 +10,7 @@ use super::placement::Upstream;
 use crate::bundle::format::{FOREIGN_LAYERS, MAX_REFERRER_DEPTH, MAX_REFERRERS};
 use crate::bundle::head::{ATTESTATION, Class, Head, HeadBlob, HeadChart, HeadImage, HeadReferrer};
 use crate::descriptor::{Descriptor, Platform, media_type};
-use crate::digest::{Algorithm, Digest};
+use crate::digest::{Digest, DigestTag};
 use crate::error::shown;
 use crate::manifest::{Content, MAX_NESTING, Manifest};
 use crate::sparse;
@@ -633,16 +633,7 @@ where
 /// (`sha256-…`, distribution specification, "Referrers Tag Schema") or cosign's
 /// (`sha256-….sig`, `.att`, `.sbom`).
 fn is_tag_of(tag: &str, digest: &Digest) -> bool {
-    let hex = digest.hex();
-    // the tag schema cuts the hash to 64 digits
-    let cut = match digest.algorithm() {
-        Algorithm::Sha256 | Algorithm::Sha512 => &hex[..64],
-    };
-    let prefix = format!("{}-{cut}", digest.algorithm().as_str());
-    matches!(
-        tag.strip_prefix(&prefix),
-        Some("" | ".sig" | ".att" | ".sbom")
-    )
+    DigestTag::parse(tag).is_some_and(|tag| tag.spells(digest))
 }
 
 fn list(platforms: &[Platform]) -> String {
