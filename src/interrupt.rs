@@ -5,6 +5,7 @@ use std::fmt;
 use std::future::Future;
 use std::time::Duration;
 
+use tokio::runtime::{Builder, Runtime};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 
@@ -47,7 +48,7 @@ impl Interrupt {
         let (sender, receiver) = watch::channel(false);
         let failed = |error| CommandError::io("cannot listen for signals", error);
         // its own thread and runtime: it must answer when all workers are busy or stopped
-        let runtime = tokio::runtime::Builder::new_current_thread()
+        let runtime = Builder::new_current_thread()
             .enable_io()
             .build()
             .map_err(failed)?;
@@ -79,23 +80,45 @@ impl Interrupt {
     }
 }
 
-fn runtime() -> Result<tokio::runtime::Runtime, CommandError> {
-    tokio::runtime::Builder::new_multi_thread()
+fn runtime(mut builder: Builder) -> Result<Runtime, CommandError> {
+    builder
         .enable_all()
         .build()
         .map_err(|error| CommandError::io("cannot start worker threads", error))
 }
 
-/// Does `work` on worker threads. An interruption drops it, which takes its unfinished files
-/// away, and is reported together with `again`, how to continue. A file operation that runs
-/// already (a commit, too) goes on for up to [`GRACE`], so `again` must be true whether it
-/// ends or not.
+/// Runs `work` on worker threads. An interruption drops it and is reported with the hint `again`.
+/// A file operation in progress (a commit, too) continues for up to [`GRACE`], so `again` must be
+/// true whether it ends or not.
 pub fn run<T>(
     printer: &Printer,
     again: &str,
     work: impl Future<Output = anyhow::Result<T>>,
 ) -> anyhow::Result<T> {
-    let runtime = runtime()?;
+    run_on(runtime(Builder::new_multi_thread())?, printer, again, work)
+}
+
+/// Like [`run`], but `work` shares one thread with its connections. With very many small requests,
+/// waking another thread for each request and each response is the largest cost.
+pub fn run_on_one_thread<T>(
+    printer: &Printer,
+    again: &str,
+    work: impl Future<Output = anyhow::Result<T>>,
+) -> anyhow::Result<T> {
+    run_on(
+        runtime(Builder::new_current_thread())?,
+        printer,
+        again,
+        work,
+    )
+}
+
+fn run_on<T>(
+    runtime: Runtime,
+    printer: &Printer,
+    again: &str,
+    work: impl Future<Output = anyhow::Result<T>>,
+) -> anyhow::Result<T> {
     let interrupt = Interrupt::listen(printer.clone())?;
     let result = runtime.block_on(async {
         tokio::select! {
@@ -113,7 +136,7 @@ pub fn serve<T, F>(printer: &Printer, serve: impl FnOnce(Interrupt) -> F) -> any
 where
     F: Future<Output = anyhow::Result<T>>,
 {
-    let runtime = runtime()?;
+    let runtime = runtime(Builder::new_multi_thread())?;
     let interrupt = Interrupt::listen(printer.clone())?;
     let result = runtime.block_on(serve(interrupt));
     runtime.shutdown_timeout(GRACE);

@@ -1,7 +1,9 @@
 //! The head from everything that was looked up. Pure.
 
 use kubepkg_core::bundle::Head;
-use kubepkg_core::bundle::format::{FOREIGN_LAYERS, SPARSE_INDEXES, UNPACKAGED_CONTENT};
+use kubepkg_core::bundle::format::{
+    DISCOVERED_IMAGES, FOREIGN_LAYERS, SPARSE_IMAGE_NAMES, SPARSE_INDEXES, UNPACKAGED_CONTENT,
+};
 use kubepkg_core::bundle::head::{ATTESTATION, HeadBlob, HeadPackage};
 use kubepkg_core::descriptor::Platform;
 
@@ -44,18 +46,21 @@ pub fn assemble(
     };
     head.platforms.sort();
     head.platforms.dedup();
-    head.requires = features(&head, collected.foreign);
+    head.requires = features(&head, collected);
     head.sort();
     head
 }
 
 /// What readers of `head` must know.
-fn features(head: &Head, foreign: bool) -> Vec<String> {
+fn features(head: &Head, collected: &Collected) -> Vec<String> {
+    let sparse_image = head.images.iter().any(|image| image.sparse);
     let sparse = !head.platforms.is_empty()
-        || head.images.iter().any(|image| image.sparse)
+        || sparse_image
         || head.holes.iter().any(|hole| hole.kind == ATTESTATION);
     let features = [
-        (foreign, FOREIGN_LAYERS),
+        (collected.discovered, DISCOVERED_IMAGES),
+        (collected.foreign, FOREIGN_LAYERS),
+        (sparse_image, SPARSE_IMAGE_NAMES),
         (sparse, SPARSE_INDEXES),
         (head.has_unpackaged(), UNPACKAGED_CONTENT),
     ];

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use kubepkg_core::Digest;
 use kubepkg_core::api::PackageSourceSpec;
 use kubepkg_core::bundle::head::HeadPackage;
+use kubepkg_core::error::shown;
 use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::lock::Lock;
 use kubepkg_core::name::PackageName;
@@ -22,7 +23,7 @@ pub struct Chosen {
     pub head: HeadPackage,
     /// Why it is there, e.g. `requested` or `required by web 1.0.0`.
     pub why: Vec<String>,
-    spec: PackageSourceSpec,
+    pub(crate) spec: PackageSourceSpec,
 }
 
 /// The packages and what should be said about the choice.
@@ -118,10 +119,13 @@ fn withdrawn(resolution: &Resolution<'_>) -> Vec<String> {
         let withdrawn = chosen.listed.withdrawn.as_ref()?;
         let mut text = format!(
             "{} {} is withdrawn by its publisher since {}: {}",
-            chosen.name, chosen.listed.version, withdrawn.since, withdrawn.reason
+            chosen.name,
+            chosen.listed.version,
+            withdrawn.since,
+            shown(&withdrawn.reason)
         );
         if let Some(replacement) = &withdrawn.replacement {
-            text = format!("{text}; use {}@{replacement}", chosen.name);
+            text = format!("{text}; use {}@{}", chosen.name, shown(replacement));
         }
         withdrawn.holds().then_some(text)
     });
@@ -177,38 +181,25 @@ fn known_variants<'s>(
     }
 }
 
-/// What the chosen packages pin. Marks those that have no images; `no_images` must name
-/// exactly these.
+/// Returns what the chosen packages pin, and marks those that `no_images` names.
 pub fn pins(packages: &mut [Chosen], no_images: &[PackageName]) -> Result<Pins, CreateError> {
     let mut pins = Pins::default();
     for chosen in packages.iter() {
         pins.add(&chosen.head.name, &chosen.spec)?;
     }
     for name in no_images {
-        if !packages.iter().any(|chosen| chosen.head.name == *name) {
-            return Err(CreateError::NeedlessNoImages(
-                name.clone(),
-                "this package is not in the bundle",
-            ));
+        let needless = |why| CreateError::NeedlessNoImages(name.clone(), why);
+        let chosen = packages.iter_mut().find(|chosen| chosen.head.name == *name);
+        let chosen = chosen.ok_or_else(|| needless("this package is not in the bundle"))?;
+        if !chosen.spec.images.is_empty() {
+            return Err(needless("this package names its images"));
         }
         if !pins.without_images.contains(name) {
-            return Err(CreateError::NeedlessNoImages(
-                name.clone(),
-                "this package names its images",
+            return Err(needless(
+                "this package has no charts, so it does not need the flag",
             ));
         }
-    }
-    let unsaid: Vec<PackageName> = pins
-        .without_images
-        .iter()
-        .filter(|name| !no_images.contains(name))
-        .cloned()
-        .collect();
-    if !unsaid.is_empty() {
-        return Err(CreateError::NoImages(unsaid));
-    }
-    for chosen in packages {
-        chosen.head.no_images = pins.without_images.contains(&chosen.head.name);
+        chosen.head.no_images = true;
     }
     Ok(pins)
 }
@@ -323,7 +314,7 @@ mod tests {
         let old = versions.iter_mut().find(|listed| listed.version == "1.0.0");
         old.unwrap().withdrawn = Some(kubepkg_core::index::Withdrawn {
             since: Time::from_unix(0),
-            reason: "loses data".to_owned(),
+            reason: "loses\ndata".to_owned(),
             replacement: Some("2.0.0".to_owned()),
             lifted: None,
         });
@@ -337,7 +328,7 @@ mod tests {
         assert_eq!(
             said("web@1.0.0"),
             [
-                "web 1.0.0 is withdrawn by its publisher since 1970-01-01T00:00:00Z: loses data; \
+                "web 1.0.0 is withdrawn by its publisher since 1970-01-01T00:00:00Z: loses\\ndata; \
                  use web@2.0.0"
             ]
         );
@@ -345,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn no_images_is_said_of_exactly_those_without() {
+    fn no_images_applies_only_to_packages_with_charts_and_no_pins() {
         let digest = Digest::sha256("x");
         let chart = |name: &str| {
             let charts = "https://charts.example";
@@ -368,13 +359,15 @@ mod tests {
                 names.collect::<Vec<_>>()
             })
         };
-        assert!(matches!(pinned(&[]), Err(CreateError::NoImages(names)) if names.len() == 1));
+        assert!(pinned(&[]).unwrap().is_empty());
         assert_eq!(pinned(&["bare"]).unwrap(), ["bare"]);
-        for needless in ["web", "nothing", "other"] {
-            assert!(matches!(
-                pinned(&["bare", needless]),
-                Err(CreateError::NeedlessNoImages(..))
-            ));
+        for (name, why) in [
+            ("web", "names its images"),
+            ("nothing", "has no charts"),
+            ("other", "is not in the bundle"),
+        ] {
+            let error = pinned(&["bare", name]).unwrap_err().to_string();
+            assert!(error.contains(why), "{error}");
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use kubepkg_core::bundle::head::HeadBlob;
 use kubepkg_core::bundle::verify::{Closure, closure, outside, placements};
@@ -12,24 +13,22 @@ use kubepkg_core::keys::PrivateKey;
 use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::lock::Lock;
 use kubepkg_core::name::PackageName;
-use kubepkg_core::pins::Pins;
 use kubepkg_core::progress::Progress;
 use kubepkg_core::reference::Reference;
 use kubepkg_core::resolve::{Request, Variants};
+use kubepkg_core::text::one_line;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{Clock, Given, Remembered};
 use kubepkg_remote::Client;
 
-use crate::CreateError;
 use crate::assemble::assemble;
-use crate::choose::{Choice, Chosen, choose, pins, used};
-use crate::collect::{Collected, Scope, collect};
-use crate::fill::{fetch, put_small};
+use crate::choose::{Choice, Chosen, choose, used};
+use crate::collect::Collected;
+use crate::discover::ImageFinder;
 use crate::output::Output;
-use crate::place::Target;
 use crate::repositories::{self, Loaded, Tables};
-use crate::tags;
 use crate::unpackaged::Unpackaged;
+use crate::{CreateError, content, fill, warnings};
 
 /// What goes into a bundle, and how it is made.
 #[derive(Clone, Debug)]
@@ -84,6 +83,8 @@ pub struct Created {
     pub id: Digest,
     /// Its size in bytes.
     pub size: u64,
+    /// Bytes that an interrupted run had already fetched.
+    pub reused: u64,
     /// Its head.
     pub head: Head,
     /// The packages, with the reason each is there.
@@ -97,7 +98,8 @@ pub struct Created {
 /// Creates a bundle.
 ///
 /// The same repository files, selection and options give the same bytes. It is signed with
-/// `keys`. An interrupted run leaves nothing under the output's name.
+/// `keys`. An interrupted run leaves nothing under the output's name, and the next one resumes
+/// from its [partial file](crate::partial_path).
 ///
 /// # Errors
 /// See [`CreateError`].
@@ -108,6 +110,21 @@ pub async fn create(
     tables: Option<&dyn Tables>,
     progress: &dyn Progress,
 ) -> Result<Created, CreateError> {
+    create_with_finder(client, options, keys, tables, None, progress).await
+}
+
+/// Like [`create`], but `finder` finds the images of packages that pin none.
+///
+/// # Errors
+/// See [`CreateError`]. Without a finder, such packages are [`CreateError::NoImages`].
+pub async fn create_with_finder(
+    client: &Client,
+    options: &Options,
+    keys: &[&PrivateKey],
+    tables: Option<&dyn Tables>,
+    finder: Option<Arc<dyn ImageFinder>>,
+    progress: &dyn Progress,
+) -> Result<Created, CreateError> {
     let places = repositories::places(client, &options.repositories).await?;
     let mut remembered = options.remembered.clone();
     let entries =
@@ -116,7 +133,7 @@ pub async fn create(
         max_age: options.max_age,
         ..remembered.clock(options.now)
     };
-    let output = Output::begin(&options.output, options.force)?;
+    let mut output = Output::begin(&options.output, options.force)?;
     let repositories =
         repositories::load(client, &places, &entries, &mut remembered, clock, tables).await?;
     let mut choice = match options.requests.as_slice() {
@@ -129,28 +146,8 @@ pub async fn create(
             options.lock.as_ref(),
         )?,
     };
-    options.unpackaged.check()?;
-    let pins = pins(&mut choice.packages, &options.no_images)?;
-    refuse_unpinned(&pins, options.allow_unpinned_images)?;
-    let registry = client.registry();
-    let beside = &options.unpackaged;
-    let mut found = tags::images(&registry, &pins, beside, options.jobs).await?;
-    tags::decide(&mut found.images, &options.tags)?;
-    let scope = Scope {
-        client,
-        registry,
-        platforms: &options.platforms,
-        foreign_layers: options.foreign_layers,
-        fetched: found.fetched,
-    };
-    let holes = options.allow_missing_referrers;
-    let collected = collect(&scope, &pins, &found.images, beside, holes, options.jobs).await?;
-
-    if choice.packages.is_empty() && collected.is_empty() {
-        return Err(CreateError::NothingLeft(
-            found.notes.into_iter().chain(collected.notes).collect(),
-        ));
-    }
+    let (mut collected, searched) =
+        content::look_up(client, options, &mut choice.packages, finder).await?;
     let used = used(&repositories, &choice.packages);
     let packages = choice
         .packages
@@ -158,25 +155,32 @@ pub async fn create(
         .map(|chosen| chosen.head.clone())
         .collect();
     let head = assemble(&used, packages, &options.platforms, &collected);
-    let closure = check_plan(&head, &collected)?;
-    let head_bytes = head.encode()?;
-    let layout = Layout::plan(&head, &head_bytes)?;
+    let not_carried = outside(&head, &check_plan(&head, &collected)?);
+    let layout = Layout::plan(&head, &head.encode()?)?;
     let signatures = signatures(keys, &layout.id())?;
 
-    let file = output.file();
-    let in_output = |error: FormatError| error.in_file(output.partial());
-    write::allocate(file, layout.len()).map_err(in_output)?;
-    write::write_frame(file, &layout, &signatures).map_err(in_output)?;
-    put_small(file, &layout, &used, &collected).map_err(in_output)?;
-    fetch(
-        &scope.registry,
-        &Target::new(file, output.partial()),
+    let stored = fill::prepare(
+        &mut output,
+        &layout,
+        &signatures,
+        &used,
+        &collected,
+        progress,
+    )
+    .await?;
+    let reused = fill::download_all(
+        &client.registry(),
+        output.target(),
         &layout,
         &collected,
+        stored,
         options.jobs,
         progress,
     )
     .await?;
+    choice.warnings.append(&mut collected.notes);
+    // The self-check builds a second head and layout.
+    drop(collected);
     check_file(&output, &layout)?;
     output.finish()?;
 
@@ -185,26 +189,17 @@ pub async fn create(
         .flat_map(|loaded: &&Loaded| loaded.warnings.clone())
         .collect();
     warnings.extend(choice.warnings);
-    warnings.extend(collected.notes);
-    warnings.extend(found.notes);
-    warnings.extend(said(&head, &closure, !signatures.is_empty()));
+    warnings.extend(warnings::about(&head, &searched, !signatures.is_empty()));
+    warnings.extend(not_carried);
     Ok(Created {
         id: layout.id(),
         size: layout.len(),
+        reused,
         head,
         packages: choice.packages,
-        warnings,
+        warnings: warnings.iter().map(|warning| one_line(warning)).collect(),
         remembered,
     })
-}
-
-fn refuse_unpinned(pins: &Pins, allowed: bool) -> Result<(), CreateError> {
-    if allowed || pins.unpinned.is_empty() {
-        return Ok(());
-    }
-    Err(CreateError::Unpinned(
-        pins.unpinned.keys().cloned().collect(),
-    ))
 }
 
 /// Over the head, which names every byte that is still to come.
@@ -243,34 +238,4 @@ fn check_file(output: &Output, layout: &Layout) -> Result<(), CreateError> {
         })?;
     write::check(again, layout).map_err(|error| error.in_file(output.partial()))?;
     Ok(())
-}
-
-fn said(head: &Head, closure: &Closure, signed: bool) -> Vec<String> {
-    let without = head.packages.iter().filter(|package| package.no_images);
-    let without = without.map(|package| {
-        format!(
-            "package {} carries no images, as --no-images says",
-            package.name
-        )
-    });
-    let unpinned = head.images.iter();
-    let unpinned = unpinned.filter(|image| !image.pinned && !image.is_unpackaged());
-    let unpinned = unpinned.map(|image| {
-        format!(
-            "image {} is pinned by this bundle only; import needs --allow-unpinned-images",
-            image.reference
-        )
-    });
-    let holes = head.holes.iter();
-    let holes = holes.map(|hole| format!("left out: {} of {}: {}", hole.kind, hole.of, hole.why));
-    let beside = head.has_unpackaged().then(|| match signed {
-        true => "no package vouches for some of this: import needs the public key of who signed \
-                 the bundle (--bundle-key), or --allow-unpinned-images"
-            .to_owned(),
-        false => "no package vouches for some of this: import needs --allow-unpinned-images, or a \
-                  signature of the bundle (`kubepkg bundle sign`) and its key (--bundle-key)"
-            .to_owned(),
-    });
-    let said = without.chain(unpinned).chain(beside).chain(holes);
-    said.chain(outside(head, closure)).collect()
 }

@@ -17,7 +17,13 @@ use kubepkg_core::pins::PinError;
 use kubepkg_core::reference::Reference;
 use kubepkg_core::resolve::ResolveError;
 use kubepkg_core::trust::{GivenError, TrustError};
+use kubepkg_core::units::size;
 use kubepkg_remote::RemoteError;
+
+use crate::{FindError, Unavailable};
+
+/// The action of an I/O error on a file that the user wants carried.
+pub(crate) const READ_FILE: &str = "read the file to carry";
 
 /// Why a bundle is not created. The output's name is untouched.
 #[derive(Debug, thiserror::Error)]
@@ -145,13 +151,13 @@ pub enum CreateError {
         second: PathBuf,
     },
     /// What is to be carried as a file is none.
-    #[error("this is no ordinary file, and only such can be carried")]
+    #[error("this is not a regular file")]
     NoFile(PathBuf),
     /// A file changed between the plan and the writing.
     #[error("the file was changed while it was carried into the bundle")]
     FileChanged(PathBuf),
-    /// Of what a mirror was asked for, nothing can be had.
-    #[error("nothing of what is wanted can be had: {}", .0.join("; "))]
+    /// Every wanted image was left out, and there is nothing else.
+    #[error("none of the wanted images is available: {}", .0.join("; "))]
     NothingLeft(Vec<String>),
     /// A chart cannot be read.
     #[error("chart {chart} cannot be carried")]
@@ -228,6 +234,27 @@ pub enum CreateError {
     /// What was looked up does not fit together.
     #[error(transparent)]
     Closure(#[from] ClosureError),
+    /// The disk cannot hold the bundle.
+    #[error("not enough space: the bundle needs {}, and the disk has {available} bytes free for it", size(*.needed))]
+    NoSpace {
+        /// The output.
+        path: PathBuf,
+        /// The size of the bundle in bytes.
+        needed: u64,
+        /// Free bytes, plus those that the partial file occupies.
+        available: u64,
+    },
+    /// More than one image, chart, tree or file failed.
+    #[error("{0}")]
+    Unavailable(Unavailable),
+    /// The charts of a package that pins no images cannot be rendered.
+    #[error("package {package} pins no images, and finding them in its charts failed")]
+    Discovery {
+        /// The package.
+        package: PackageName,
+        /// The cause.
+        source: FindError,
+    },
     /// Content has no place in a mirror.
     #[error(transparent)]
     Placement(#[from] PlacementError),
@@ -270,10 +297,13 @@ impl Classify for CreateError {
             | CreateError::Locked(_)
             | CreateError::FileChanged(_)
             | CreateError::Key(_)
+            | CreateError::NoSpace { .. }
+            | CreateError::Discovery { .. }
             | CreateError::Io { .. } => Kind::Failed,
             CreateError::NoFolder(_)
             | CreateError::NoPlatform { .. }
             | CreateError::NothingLeft(_) => Kind::NotFound,
+            CreateError::Unavailable(all) => all.kind(),
             CreateError::Given(error) => error.kind(),
             CreateError::Remote(error) => error.kind(),
             CreateError::Trust { source, .. } => source.kind(),
@@ -296,6 +326,7 @@ impl Classify for CreateError {
     fn place(&self) -> Option<String> {
         match self {
             CreateError::Io { path, .. }
+            | CreateError::NoSpace { path, .. }
             | CreateError::Exists(path)
             | CreateError::IsFolder(path)
             | CreateError::NoFolder(path)
@@ -320,10 +351,30 @@ impl Classify for CreateError {
                 format!("name a file in it: -o {}", path.join("site.tar").display())
             }
             CreateError::NoFolder(_) => "make the folder first".to_owned(),
+            CreateError::Io {
+                action: READ_FILE,
+                source,
+                ..
+            } if source.kind() == std::io::ErrorKind::NotFound => {
+                "in --file PATH=NAME the local path comes first, then its name in the mirror"
+                    .to_owned()
+            }
             CreateError::Locked(_) => "wait until it is done".to_owned(),
             CreateError::Io { source, .. } if source.kind() == std::io::ErrorKind::StorageFull => {
                 "the disk is full; free some space or write to another disk".to_owned()
             }
+            CreateError::NoSpace {
+                needed, available, ..
+            } => format!(
+                "free some space (at least {}) and run the same command again, or write to another disk",
+                size(needed.saturating_sub(*available))
+            ),
+            CreateError::Unavailable(all) => return all.hint(),
+            CreateError::Discovery { package, .. } => format!(
+                "finding images needs Helm 4 (on PATH, or --helm FILE) and charts that render \
+                 with the package's values. Otherwise pin the images in the package, or carry \
+                 none with --no-images {package}"
+            ),
             CreateError::Given(error) => return error.hint(),
             CreateError::Remote(error) => return error.hint(),
             CreateError::Trust { source, .. } => return source.hint(),
@@ -332,8 +383,7 @@ impl Classify for CreateError {
             CreateError::Pin(error) => return error.hint(),
             CreateError::Placement(error) => return error.hint(),
             CreateError::Referrers { source, .. } => {
-                let without = "to go on without it, leaving a hole that the bundle names, add \
-                               --allow-missing-referrers";
+                let without = "to continue without it, add --allow-missing-referrers";
                 match source.hint() {
                     Some(hint) => format!("{hint}; {without}"),
                     None => without.to_owned(),
@@ -389,6 +439,7 @@ impl Classify for CreateError {
 
     fn retry(&self) -> bool {
         match self {
+            CreateError::Unavailable(all) => all.errors().all(CreateError::retry),
             CreateError::Remote(error) => error.retry(),
             CreateError::Referrers { source, .. } => source.retry(),
             CreateError::Locked(_) | CreateError::FileChanged(_) => true,

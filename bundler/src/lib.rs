@@ -1,23 +1,40 @@
 //! Plans, fetches and writes one bundle file.
 //!
-//! In this order: load and judge the repositories, choose the packages, look up every manifest
-//! and chart (small), plan the file, then fetch all other content in parallel, each byte
-//! straight to its place. Nothing is visible under the output's name until all of it is there
-//! and the file was read back as a reader would.
+//! The steps: verify the repositories, choose the packages, fetch every manifest and chart, plan
+//! the file, then download all other blobs in parallel to their final offsets. The file gets the
+//! output's name only when it is complete. A run that stops early leaves a partial file, and the
+//! next run resumes from it.
 
 mod assemble;
 mod choose;
 mod collect;
+mod content;
 mod create;
+mod discover;
 mod error;
+mod failures;
 mod fill;
+mod images;
 mod output;
 mod place;
 pub mod repositories;
+mod resume;
 mod tags;
 mod unpackaged;
+mod warnings;
 
 pub use choose::Chosen;
-pub use create::{Created, Options, create};
+pub use create::{Created, Options, create, create_with_finder};
+pub use discover::{ChartContent, FindError, FoundImages, ImageFinder, Release};
 pub use error::CreateError;
+pub use failures::{Failure, Unavailable};
+pub use output::partial_path;
 pub use unpackaged::{Chart, LooseFile, Unpackaged};
+
+/// Runs `work` on a thread that may block, and passes its panic on.
+async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
+    match tokio::task::spawn_blocking(work).await {
+        Ok(result) => result,
+        Err(error) => std::panic::resume_unwind(error.into_panic()),
+    }
+}

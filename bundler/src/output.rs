@@ -1,5 +1,5 @@
-//! The file under way: written under a name of its own beside the output, then renamed. The
-//! output appears whole or not at all.
+//! The output file. It is written as `NAME.partial` and renamed when complete, so the output
+//! appears whole or not at all. The partial file outlives a run that stops early.
 
 use std::fs::{File, OpenOptions, TryLockError};
 use std::io;
@@ -7,103 +7,156 @@ use std::os::unix::fs::{MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use kubepkg_core::digest::Digest;
 use rustix::fs::{OFlags, RenameFlags};
 use rustix::io::Errno;
 
-use crate::CreateError;
+use crate::place::Target;
+use crate::{CreateError, resume};
 
-/// What stands behind the output's name while it is written.
-const PARTIAL: &str = ".partial";
+/// A partial file with fewer downloaded bytes saves no time, and is removed.
+const WORTH_KEEPING: u64 = 64 * 1024;
 
-/// A bundle being written. Dropped before [`Output::finish`], it takes the partial file away.
+/// The unit of `st_blocks`.
+const STAT_BLOCK: u64 = 512;
+
+/// Returns the name of the bundle `output` while it is incomplete.
+pub fn partial_path(output: &Path) -> PathBuf {
+    with_suffix(output, ".partial")
+}
+
+fn with_suffix(path: &Path, suffix: &str) -> PathBuf {
+    let mut name = path.as_os_str().to_owned();
+    name.push(suffix);
+    name.into()
+}
+
+/// A bundle that is being written. It holds the lock on the partial file.
 #[derive(Debug)]
 pub struct Output {
     path: PathBuf,
-    partial: PathBuf,
-    file: Arc<File>,
+    target: Target,
     force: bool,
+    resumed: bool,
     done: bool,
 }
 
 impl Output {
-    /// Begins to write `path`. An output that exists is refused now, before any work, unless
-    /// `force`. A partial file that a killed run left is written anew.
+    /// Opens and locks the partial file of `path`. Refuses an existing output unless `force`.
     pub fn begin(path: &Path, force: bool) -> Result<Output, CreateError> {
-        let mut partial = path.as_os_str().to_owned();
-        partial.push(PARTIAL);
-        let partial = PathBuf::from(partial);
-        let io = |action, source| CreateError::Io {
-            action,
-            path: partial.clone(),
-            source,
-        };
-        // Whoever held the lock may have given the file its final name meanwhile. Then it is a
-        // finished bundle that we hold, and everything begins anew.
-        loop {
-            refuse_existing(path, force)?;
-            refuse_no_folder(path)?;
-            let file = open(&partial).map_err(|source| io("create the file", source))?;
-            match file.try_lock() {
-                Ok(()) => {}
-                Err(TryLockError::WouldBlock) => return Err(CreateError::Locked(partial)),
-                Err(TryLockError::Error(source)) => return Err(io("lock the file", source)),
-            }
-            let ours = is_at(&file, &partial).map_err(|source| io("look at the file", source))?;
-            if !ours {
-                continue;
-            }
-            file.set_len(0)
-                .map_err(|source| io("empty the file", source))?;
-            return Ok(Output {
-                path: path.to_owned(),
-                file: Arc::new(file),
-                partial,
-                force,
-                done: false,
-            });
-        }
+        let target = lock_partial(path, force)?;
+        let metadata = target
+            .file()
+            .metadata()
+            .map_err(failed("inspect the file", target.path()))?;
+        Ok(Output {
+            path: path.to_owned(),
+            target,
+            force,
+            resumed: metadata.len() > 0,
+            done: false,
+        })
     }
 
     /// The name of the file until it is finished.
     pub fn partial(&self) -> &Path {
-        &self.partial
+        self.target.path()
     }
 
     /// The open file.
     pub fn file(&self) -> &Arc<File> {
-        &self.file
+        self.target.file()
+    }
+
+    /// Where blobs are written.
+    pub fn target(&self) -> &Target {
+        &self.target
+    }
+
+    /// Whether the file may hold content of an earlier run.
+    pub fn is_resumed(&self) -> bool {
+        self.resumed
+    }
+
+    /// The name of a partial file of another plan, while its blobs are moved to the new one.
+    fn previous_path(&self) -> PathBuf {
+        with_suffix(self.partial(), ".previous")
+    }
+
+    /// Fails unless the disk can hold a bundle of `needed` bytes. Not every file system can reserve
+    /// space, and a reservation that fails may fill the disk first.
+    pub fn check_space(&self, needed: u64) -> Result<(), CreateError> {
+        // Some network file systems report no size at all.
+        let Some(disk) = rustix::fs::fstatvfs(self.file())
+            .ok()
+            .filter(|disk| disk.f_blocks > 0)
+        else {
+            return Ok(());
+        };
+        let files = [
+            self.file().metadata(),
+            self.previous_path().symlink_metadata(),
+        ];
+        let occupied: u64 = files
+            .iter()
+            .flatten()
+            .map(|file| file.blocks() * STAT_BLOCK)
+            .sum();
+        let available = disk
+            .f_bavail
+            .saturating_mul(disk.f_frsize)
+            .saturating_add(occupied);
+        if available < needed {
+            return Err(CreateError::NoSpace {
+                path: self.path.clone(),
+                needed,
+                available,
+            });
+        }
+        Ok(())
+    }
+
+    /// Starts an empty partial file if the present one was planned for another bundle than `id`.
+    /// Returns the file that was set aside, by this run or an interrupted one.
+    pub fn set_aside_other_plan(&mut self, id: Digest) -> Result<Option<File>, CreateError> {
+        let previous = self.previous_path();
+        if resume::layout_of(self.file()).is_some_and(|layout| layout.id() != id) {
+            std::fs::rename(self.partial(), &previous)
+                .map_err(failed("rename the file", self.partial()))?;
+            self.target = lock_partial(&self.path, self.force)?;
+        }
+        let previous = open_options().open(previous).ok();
+        self.resumed |= previous.is_some();
+        Ok(previous)
+    }
+
+    /// Removes the file that was set aside.
+    pub fn remove_previous(&self) -> Result<(), CreateError> {
+        let previous = self.previous_path();
+        std::fs::remove_file(&previous).map_err(failed("remove the file", &previous))
     }
 
     /// Makes the file durable and gives it its name.
     pub fn finish(mut self) -> Result<(), CreateError> {
-        let io = |action, path: &Path, source| CreateError::Io {
-            action,
-            path: path.to_owned(),
-            source,
-        };
-        self.file
+        self.file()
             .sync_all()
-            .map_err(|source| io("make the file durable", &self.partial, source))?;
+            .map_err(failed("make the file durable", self.partial()))?;
         self.rename()?;
         self.done = true;
         let folder = folder_of(&self.path);
         File::open(folder)
             .and_then(|folder| folder.sync_all())
-            .map_err(|source| io("make the new name durable", folder, source))
+            .map_err(failed("make the new name durable", folder))
     }
 
     fn rename(&self) -> Result<(), CreateError> {
-        let io = |source| CreateError::Io {
-            action: "put the file in place",
-            path: self.path.clone(),
-            source,
-        };
+        let io = failed("put the file in place", &self.path);
         if !self.force {
             // somebody may have made the file since it was looked for
             let flags = RenameFlags::NOREPLACE;
             match rustix::fs::renameat_with(
                 rustix::fs::CWD,
-                &self.partial,
+                self.partial(),
                 rustix::fs::CWD,
                 &self.path,
                 flags,
@@ -115,28 +168,56 @@ impl Output {
                 Err(errno) => return Err(io(errno.into())),
             }
         }
-        std::fs::rename(&self.partial, &self.path).map_err(io)
+        std::fs::rename(self.partial(), &self.path).map_err(io)
     }
 }
 
 impl Drop for Output {
     fn drop(&mut self) {
-        if !self.done {
-            // what cannot be removed is written over by the next run
-            let _ = std::fs::remove_file(&self.partial);
+        if !self.done && !self.resumed && self.target.received() < WORTH_KEEPING {
+            // If this fails, the next run takes the file over.
+            let _ = std::fs::remove_file(self.partial());
         }
     }
 }
 
-/// Opens the partial file, never through a link: that would empty a file somewhere else.
-fn open(partial: &Path) -> io::Result<File> {
-    OpenOptions::new()
+fn failed(action: &'static str, path: &Path) -> impl Fn(io::Error) -> CreateError {
+    move |source| CreateError::Io {
+        action,
+        path: path.to_owned(),
+        source,
+    }
+}
+
+fn lock_partial(output: &Path, force: bool) -> Result<Target, CreateError> {
+    let partial = partial_path(output);
+    loop {
+        refuse_existing(output, force)?;
+        refuse_no_folder(output)?;
+        let file = open_options().create(true).truncate(false).open(&partial);
+        let file = file.map_err(failed("create the file", &partial))?;
+        match file.try_lock() {
+            Ok(()) => {}
+            Err(TryLockError::WouldBlock) => return Err(CreateError::Locked(partial)),
+            Err(TryLockError::Error(error)) => {
+                return Err(failed("lock the file", &partial)(error));
+            }
+        }
+        // The last holder of the lock may have renamed the file since it was opened here.
+        if is_at(&file, &partial).map_err(failed("inspect the file", &partial))? {
+            return Ok(Target::new(&Arc::new(file), &partial));
+        }
+    }
+}
+
+/// Never follows a link: that would overwrite a file somewhere else.
+fn open_options() -> OpenOptions {
+    let mut options = OpenOptions::new();
+    options
         .read(true)
         .write(true)
-        .create(true)
-        .truncate(false)
-        .custom_flags(OFlags::NOFOLLOW.bits().cast_signed())
-        .open(partial)
+        .custom_flags(OFlags::NOFOLLOW.bits().cast_signed());
+    options
 }
 
 /// Whether `file` is what stands at `path`.
@@ -222,7 +303,7 @@ mod tests {
         let path = folder.path().join("site.tar");
         let output = Output::begin(&path, false).unwrap();
         // somebody who opened the partial file just before it got its name
-        let late = open(output.partial()).unwrap();
+        let late = File::open(output.partial()).unwrap();
         assert!(is_at(&late, output.partial()).unwrap());
         let partial = output.partial().to_owned();
         output.finish().unwrap();

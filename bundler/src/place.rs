@@ -11,10 +11,14 @@ use std::os::fd::AsRawFd as _;
 use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use kubepkg_core::bundle::Extent;
+use kubepkg_core::digest::Hasher;
 use kubepkg_remote::registry::BlobSink;
 use rustix::fs::OFlags;
+
+use crate::resume::Prefix;
 
 /// What memory, offset and length of a direct write must be a multiple of: the page size, which
 /// no disk's block size exceeds.
@@ -32,6 +36,7 @@ pub struct Target {
     file: Arc<File>,
     direct: Option<Arc<File>>,
     path: PathBuf,
+    received: Arc<AtomicU64>,
 }
 
 impl Target {
@@ -46,7 +51,18 @@ impl Target {
             file: Arc::clone(file),
             direct: direct.ok().map(Arc::new),
             path: path.to_owned(),
+            received: Arc::default(),
         }
+    }
+
+    /// The open file.
+    pub fn file(&self) -> &Arc<File> {
+        &self.file
+    }
+
+    /// The number of blob bytes that were handed to this file.
+    pub fn received(&self) -> u64 {
+        self.received.load(Ordering::Relaxed)
     }
 
     /// Its name.
@@ -59,7 +75,9 @@ impl Target {
 pub struct Place {
     file: Arc<File>,
     direct: Option<Arc<File>>,
+    received: Arc<AtomicU64>,
     extent: Extent,
+    prefix: Option<Box<Prefix>>,
     /// Empty where nothing is gathered.
     buffer: Vec<u8>,
     /// Where in the buffer memory is aligned.
@@ -82,13 +100,21 @@ impl Place {
         Place {
             file: Arc::clone(&target.file),
             direct,
+            received: Arc::clone(&target.received),
             extent,
+            prefix: None,
             buffer,
             aligned,
             base: 0,
             from: 0,
             to: 0,
         }
+    }
+
+    /// Makes a download continue after `prefix`, which the extent already holds.
+    pub fn resuming(mut self, prefix: Option<Box<Prefix>>) -> Place {
+        self.prefix = prefix;
+        self
     }
 
     /// Whether nothing is gathered: everything is written as it comes.
@@ -129,7 +155,9 @@ impl Place {
         let last = (self.to - self.to % PAGE).max(first);
         self.write(self.from, first, false)?;
         self.write(first, last, true)?;
-        self.write(last, self.to, false)
+        self.write(last, self.to, false)?;
+        self.from = self.to;
+        Ok(())
     }
 
     /// Writes a part of what is gathered.
@@ -149,12 +177,31 @@ impl Place {
     }
 }
 
+impl Drop for Place {
+    fn drop(&mut self) {
+        // The download stopped early. If this write fails, the next run fetches the bytes again.
+        let _ = self.write_gathered();
+    }
+}
+
 impl BlobSink for Place {
+    fn take_prefix(&mut self) -> Option<(u64, Hasher)> {
+        self.prefix
+            .take()
+            .map(|prefix| (prefix.length, prefix.hasher))
+    }
+
+    fn writes_to_memory(&self) -> bool {
+        self.direct.is_none()
+    }
+
     fn write_at(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()> {
         // a server that sends more than it announced must not reach the next member
         if offset.saturating_add(bytes.len() as u64) > self.extent.size {
             return Err(io::Error::other("more bytes than announced"));
         }
+        self.received
+            .fetch_add(bytes.len() as u64, Ordering::Relaxed);
         let at = self.extent.offset + offset;
         if self.buffer.is_empty() {
             return self.file.write_all_at(bytes, at);

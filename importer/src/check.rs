@@ -11,11 +11,12 @@ use kubepkg_core::index::LeftOutWhy;
 use kubepkg_core::keys::PublicKey;
 use kubepkg_core::manifest::MAX_MANIFEST;
 use kubepkg_core::progress::Progress;
+use kubepkg_core::text::one_line;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{Clock, Given, Remembered, Warning};
 
 use crate::judge::{Judgement, judge, refused};
-use crate::vouched::{Vouched, counted, vouched};
+use crate::vouched::{Vouched, counted, vouched, without_package};
 use crate::{ImportError, Judged, claims, wants};
 
 /// What the caller trusts and lets pass.
@@ -98,7 +99,7 @@ fn checked(
     })?;
     warnings.extend(wants::platforms(head, &judged, &closure)?);
     let placements = placements(head, &closure)?;
-    warnings.extend(said(bundle, &judged, trusted, &vouched));
+    warnings.extend(notices(bundle, &judged, trusted, &vouched));
     warnings.extend(outside(head, &closure));
     Ok(Checked {
         judged,
@@ -106,7 +107,7 @@ fn checked(
         remembered,
         closure,
         placements,
-        warnings,
+        warnings: warnings.iter().map(|warning| one_line(warning)).collect(),
         audit: trusted.as_of.is_some(),
     })
 }
@@ -175,7 +176,12 @@ pub fn verify(
     Ok(checked)
 }
 
-fn said(bundle: &Bundle, judged: &[Judged], trusted: &Trusted, vouched: &Vouched) -> Vec<String> {
+fn notices(
+    bundle: &Bundle,
+    judged: &[Judged],
+    trusted: &Trusted,
+    vouched: &Vouched,
+) -> Vec<String> {
     let head = bundle.head();
     let mut said = Vec::new();
     if let Some(as_of) = trusted.as_of {
@@ -211,18 +217,18 @@ fn said(bundle: &Bundle, judged: &[Judged], trusted: &Trusted, vouched: &Vouched
     }
     for package in head.packages.iter().filter(|package| package.no_images) {
         said.push(format!(
-            "package {} carries no images; whoever made the bundle said it has none",
+            "package {} carries no images: it pins none, and the bundle lists none for it",
             package.name
         ));
     }
     match vouched {
         Vouched::OwnWord => said.push(format!(
-            "{} belong to no package and are taken on the bundle's word",
-            counted(head)
+            "{}; accepted because of --allow-unpinned-images",
+            without_package(&counted(head))
         )),
         Vouched::By(key) if head.has_unpackaged() => said.push(format!(
-            "{} belong to no package; key {key}, which signed the bundle, vouches for them",
-            counted(head)
+            "{}; accepted because key {key} signed the bundle",
+            without_package(&counted(head))
         )),
         Vouched::By(_) | Vouched::Needless => {}
     }

@@ -2,107 +2,21 @@
 //! signed index with that spec, and charts, trees and images are exactly what those specs pin,
 //! none extra and none missing. What belongs to no package is judged elsewhere ([`crate::vouched`]).
 
+mod problem;
+
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
 use kubepkg_core::api::PackageSourceSpec;
+use kubepkg_core::bundle::format::DISCOVERED_IMAGES;
 use kubepkg_core::bundle::head::{Head, HeadImage, HeadPackage};
-use kubepkg_core::error::{Classify, Kind};
 use kubepkg_core::name::PackageName;
 use kubepkg_core::pins::{ChartPin, Pins};
 use kubepkg_core::reference::Reference;
 use kubepkg_core::trust::{self, GivenError};
 
-use crate::listed;
+pub use problem::{ClaimError, Problem};
+
 use crate::{ImportError, Judged};
-
-/// One thing the head claims wrongly.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, thiserror::Error)]
-pub enum Problem {
-    /// Content no signed package pins.
-    #[error("{0} is in the bundle, but no signed package pins it")]
-    Extra(String),
-    /// Content a signed package pins.
-    #[error("{what} is missing; {by} pins it")]
-    Missing {
-        /// The content.
-        what: String,
-        /// The packages that pin it.
-        by: String,
-    },
-    /// The packages named for some content are not those that pin it.
-    #[error("{what} is said to belong to {claimed}; it belongs to {by}")]
-    Packages {
-        /// The content.
-        what: String,
-        /// What the head says.
-        claimed: String,
-        /// The packages that pin it.
-        by: String,
-    },
-    /// The manifest of a tree or image is not the one its reference pins.
-    #[error("{0} is carried with another manifest than its digest says")]
-    Manifest(Reference),
-    /// An image by tag only.
-    #[error("image {image} of {by} is pinned only by the bundle, not by the signed package")]
-    Unpinned {
-        /// The image.
-        image: Reference,
-        /// The packages that name its tag.
-        by: String,
-    },
-    /// A package pins no images and the head does not say so, or the other way round.
-    #[error(
-        "package {0} pins no images; that must be said when the bundle is created (--no-images {0})"
-    )]
-    NoImages(PackageName),
-    /// The head says that a package has no images, and it has.
-    #[error("package {0} is said to have no images, and its signed spec names some")]
-    HasImages(PackageName),
-    /// An image that would lose its tag to nobody.
-    #[error("image {0} is to be without its tag, and no other image of a package takes that")]
-    Untagged(Reference),
-    /// A variant the package does not have.
-    #[error("package {package} has no variant \"{variant}\"")]
-    Variant {
-        /// The package.
-        package: PackageName,
-        /// The variant.
-        variant: String,
-    },
-}
-
-/// Everything the head claims wrongly.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ClaimError {
-    /// The problems, sorted.
-    pub problems: Vec<Problem>,
-}
-
-impl fmt::Display for ClaimError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the bundle does not hold what its signed packages pin: ")?;
-        listed::write(f, &self.problems)
-    }
-}
-
-impl std::error::Error for ClaimError {}
-
-impl Classify for ClaimError {
-    fn kind(&self) -> Kind {
-        Kind::Refused
-    }
-
-    fn hint(&self) -> Option<String> {
-        let unpinned = |problem: &Problem| matches!(problem, Problem::Unpinned { .. });
-        let text = if self.problems.iter().all(unpinned) {
-            "have the package pin its images, or take the bundle's word with --allow-unpinned-images"
-        } else {
-            "this file was not made by kubepkg from these packages; ask for one that was, and do not use it"
-        };
-        Some(text.to_owned())
-    }
-}
 
 /// Checks the head against the judged repositories. `judged` is in the order of the head's
 /// repositories.
@@ -114,7 +28,12 @@ pub fn check(head: &Head, judged: &[Judged], allow_unpinned: bool) -> Result<(),
         pins.add(&package.name, spec)?;
         check_variants(package, spec, &mut problems);
     }
-    check_images_said(head, &pins, &mut problems);
+    let discovered = discovered_packages(head, &pins);
+    check_no_images(head, &pins, &discovered, &mut problems);
+    let listed = listed_images(head, &discovered);
+    if !allow_unpinned {
+        problems.extend(unpinned_images(head, &discovered));
+    }
     compare(
         claimed_charts(head),
         &pins.charts,
@@ -131,16 +50,16 @@ pub fn check(head: &Head, judged: &[Judged], allow_unpinned: bool) -> Result<(),
         |tree| format!("package tree {tree}"),
         &mut problems,
     );
-    let pinned = head.images.iter().filter(|image| image.pinned);
-    let pinned = pinned.map(|image| (image.reference.clone(), image.packages.as_slice()));
+    let pinned = listed.iter().filter(|(image, _)| image.pinned);
+    let pinned = pinned.map(|(image, by)| (image.reference.clone(), by.as_slice()));
     compare(
         pinned.collect(),
         &pins.images,
         |image| format!("image {image}"),
         &mut problems,
     );
-    check_unpinned(head, &pins, allow_unpinned, &mut problems);
-    check_untagged(head, &mut problems);
+    check_unpinned(&listed, &pins, &mut problems);
+    check_untagged(head, &discovered, &mut problems);
     let manifests = head
         .images
         .iter()
@@ -200,10 +119,53 @@ fn check_variants(package: &HeadPackage, spec: &PackageSourceSpec, problems: &mu
     }
 }
 
-fn check_images_said(head: &Head, pins: &Pins, problems: &mut Vec<Problem>) {
+/// Packages that pin no images, and for which the bundle carries images found in their charts.
+type Discovered<'h> = BTreeSet<&'h PackageName>;
+
+/// An image, with the packages whose specs must list it.
+type Listed<'h> = (&'h HeadImage, Vec<PackageName>);
+
+fn discovered_packages<'h>(head: &'h Head, pins: &Pins) -> Discovered<'h> {
+    if !head.requires(DISCOVERED_IMAGES) {
+        return Discovered::new();
+    }
+    let owners = head.images.iter().flat_map(|image| &image.packages);
+    owners
+        .filter(|name| pins.without_images.contains(*name))
+        .collect()
+}
+
+fn listed_images<'h>(head: &'h Head, discovered: &Discovered<'_>) -> Vec<Listed<'h>> {
+    let listed = head.images.iter().filter_map(|image| {
+        let mut by = image.packages.clone();
+        by.retain(|name| !discovered.contains(name));
+        (image.pinned || !by.is_empty()).then_some((image, by))
+    });
+    listed.collect()
+}
+
+/// The images that the head gives to a package whose spec does not pin them.
+fn unpinned_images(head: &Head, discovered: &Discovered<'_>) -> impl Iterator<Item = Problem> {
+    head.images.iter().filter_map(move |image| {
+        let mut by = image.packages.clone();
+        by.retain(|name| !image.pinned || discovered.contains(name));
+        (!by.is_empty()).then(|| Problem::Unpinned {
+            image: tag_of(image).unwrap_or_else(|| image.reference.clone()),
+            by: names(by.iter()),
+        })
+    })
+}
+
+fn check_no_images(
+    head: &Head,
+    pins: &Pins,
+    discovered: &Discovered<'_>,
+    problems: &mut Vec<Problem>,
+) {
     for package in &head.packages {
         let name = &package.name;
-        match (pins.without_images.contains(name), package.no_images) {
+        let has_none = pins.without_images.contains(name) && !discovered.contains(name);
+        match (has_none, package.no_images) {
             (true, false) => problems.push(Problem::NoImages(name.clone())),
             (false, true) => problems.push(Problem::HasImages(name.clone())),
             _ => {}
@@ -278,11 +240,15 @@ pub fn untagged(head: &Head) -> Vec<(&HeadImage, Option<&HeadImage>)> {
 }
 
 /// A tag is lost only to another image: else whoever makes a bundle could take the tags from
-/// images, and clusters that ask by tag would go elsewhere. What belongs to no package takes
-/// none from a package.
-fn check_untagged(head: &Head, problems: &mut Vec<Problem>) {
+/// images, and clusters that ask by tag would go elsewhere. An image that a signed spec lists
+/// loses its tag only to another such image, and any image of a package only to one of a package.
+fn check_untagged(head: &Head, discovered: &Discovered<'_>, problems: &mut Vec<Problem>) {
+    let rank = |image: &HeadImage| {
+        let listed = image.packages.iter().any(|name| !discovered.contains(name));
+        (listed, !image.is_unpackaged())
+    };
     for (image, winner) in untagged(head) {
-        let fair = winner.is_some_and(|winner| image.is_unpackaged() || !winner.is_unpackaged());
+        let fair = winner.is_some_and(|winner| rank(winner) >= rank(image));
         if !fair {
             problems.push(Problem::Untagged(image.reference.clone()));
         }
@@ -291,27 +257,20 @@ fn check_untagged(head: &Head, problems: &mut Vec<Problem>) {
 
 /// Images by tag: each is carried once with a digest of the bundle's choice, or its tag is that
 /// of an image another package pins.
-fn check_unpinned(head: &Head, pins: &Pins, allowed: bool, problems: &mut Vec<Problem>) {
+fn check_unpinned(listed: &[Listed<'_>], pins: &Pins, problems: &mut Vec<Problem>) {
     let mut claimed = BTreeMap::new();
-    let unpinned = head.images.iter().filter(|image| !image.pinned);
-    for image in unpinned.filter(|image| !image.is_unpackaged()) {
+    for (image, by) in listed.iter().filter(|(image, _)| !image.pinned) {
         match tag_of(image) {
             Some(tag) if !claimed.contains_key(&tag) => {
-                claimed.insert(tag, image.packages.as_slice());
+                claimed.insert(tag, by.as_slice());
             }
             // the second one of a tag would come in with nobody asking for it
             Some(_) | None => problems.push(Problem::Extra(format!("image {}", image.reference))),
         }
     }
-    if !allowed {
-        problems.extend(claimed.iter().map(|(image, packages)| Problem::Unpinned {
-            image: image.clone(),
-            by: names(packages.iter()),
-        }));
-    }
-    let tagged = head
-        .images
+    let tagged = listed
         .iter()
+        .map(|(image, _)| *image)
         .filter(|image| image.pinned && !image.untagged);
     let tagged: BTreeSet<Reference> = tagged.filter_map(tag_of).collect();
     let mut wanted = pins.unpinned.clone();

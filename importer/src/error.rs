@@ -9,9 +9,10 @@ use kubepkg_core::keys::KeyId;
 use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::pins::PinError;
 use kubepkg_core::store::StoreError;
-use kubepkg_core::trust::{GivenError, TrustError};
+use kubepkg_core::trust::{GivenError, MemoryError, TrustError};
 
 use crate::claims::ClaimError;
+use crate::vouched::without_package;
 use crate::wants::WantError;
 
 /// Why an import or a verification ended. Nothing changed in the store, unless it says so.
@@ -64,7 +65,7 @@ pub enum ImportError {
         signed: Vec<KeyId>,
     },
     /// Nobody vouches for what belongs to no package.
-    #[error("{what} in the bundle belong to no package, so nobody vouches for them")]
+    #[error("{}, so nobody vouches for that content", without_package(.what))]
     Unvouched {
         /// How much of what.
         what: String,
@@ -96,13 +97,16 @@ pub enum ImportError {
     #[error(transparent)]
     Store(#[from] StoreError),
     /// What the store remembers of a repository cannot be read.
-    #[error("the store's memory of this repository is damaged: {why}")]
+    #[error("cannot read the store's trust record: {why}")]
     Memory {
         /// The repository.
         url: CanonicalUrl,
         /// What is wrong with it.
         why: String,
     },
+    /// A newer kubepkg wrote a trust record of the store.
+    #[error(transparent)]
+    NewerRecord(MemoryError),
     /// Others keep changing the store.
     #[error("the store was changed by others {0} times while this import was ready to finish")]
     Busy(u32),
@@ -174,9 +178,10 @@ impl Classify for ImportError {
             | ImportError::Unvouched { .. }
             | ImportError::Closure(_)
             | ImportError::Placement(_) => Kind::Refused,
-            ImportError::Memory { .. } | ImportError::Busy(_) | ImportError::NoRoom { .. } => {
-                Kind::Failed
-            }
+            ImportError::Memory { .. }
+            | ImportError::NewerRecord(_)
+            | ImportError::Busy(_)
+            | ImportError::NoRoom { .. } => Kind::Failed,
         }
     }
 
@@ -211,11 +216,11 @@ impl Classify for ImportError {
             }
             ImportError::Unvouched { beside: true, .. } => {
                 "give the key that signed the bundle with --bundle-key (`kubepkg bundle sign` \
-                 signs it), or carry them in a bundle of their own"
+                 signs it), or carry that content in a bundle without packages"
             }
             ImportError::Unvouched { .. } => {
                 "give the key that signed the bundle with --bundle-key (`kubepkg bundle sign` \
-                 signs it), or take its own word with --allow-unpinned-images"
+                 signs it), or accept it unsigned with --allow-unpinned-images"
             }
             ImportError::ChangeAsOf => {
                 "what is judged as of another time is not remembered, and so no change of trust \
@@ -225,6 +230,7 @@ impl Classify for ImportError {
                 "it keeps the index of one repository from coming in as that of another; `kubepkg \
                  trust show --store DIR` lists the entries"
             }
+            ImportError::NewerRecord(error) => return error.hint(),
             ImportError::Pin(error) => return error.hint(),
             ImportError::Claims(error) => return error.hint(),
             ImportError::Wants(error) => return error.hint(),

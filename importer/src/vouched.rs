@@ -44,15 +44,19 @@ pub fn vouched(bundle: &Bundle, trusted: &Trusted) -> Result<Vouched, ImportErro
             signed,
         }),
         None if !head.has_unpackaged() => Ok(Vouched::Needless),
-        // beside packages the flag is about their images, and lets nothing else in
-        None if trusted.allow_unpinned_images && head.repositories.is_empty() => {
-            Ok(Vouched::OwnWord)
-        }
+        None if trusted.allow_unpinned_images && !head.needs_signature() => Ok(Vouched::OwnWord),
         None => Err(ImportError::Unvouched {
             what: counted(head),
-            beside: !head.repositories.is_empty(),
+            beside: head.needs_signature(),
         }),
     }
+}
+
+/// Completes the result of [`counted`] to a clause: `1 image belongs to no package`.
+pub fn without_package(counted: &str) -> String {
+    let singular = counted.starts_with("1 ") && !counted.contains(',');
+    let verb = if singular { "belongs" } else { "belong" };
+    format!("{counted} {verb} to no package")
 }
 
 /// How much content belongs to no package: `2 images, 1 chart`.

@@ -1,12 +1,15 @@
 //! `bundle create`: chosen packages and everything they need, in one file.
 
-mod beside;
+mod finder;
+mod lists;
+mod unpackaged;
 
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
+use std::sync::Arc;
 use std::time::Instant;
 
-use kubepkg_bundler::{Created, Options, create};
+use kubepkg_bundler::{CreateError, Created, Options, create_with_finder, partial_path};
 use kubepkg_core::descriptor::Platform;
 use kubepkg_core::digest::Digest;
 use kubepkg_core::keys::PrivateKey;
@@ -14,6 +17,7 @@ use kubepkg_core::lock::Lock;
 use kubepkg_core::name::PackageName;
 use kubepkg_core::reference::Reference;
 use kubepkg_core::resolve::{Request, Variants};
+use kubepkg_core::text;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::Remembered;
 
@@ -27,7 +31,8 @@ use crate::signing::SignKeys;
 use crate::state::State;
 use crate::summary;
 use crate::units::{size, span};
-use beside::Beside;
+use finder::HelmFinder;
+use unpackaged::UnpackagedFlags;
 
 /// Flags of `bundle create`.
 #[derive(Debug, clap::Args)]
@@ -39,7 +44,7 @@ pub struct Arguments {
     /// Packages, each with an optional variant and constraint: web, cert-manager@~1.21
     #[arg(value_name = "PACKAGE[:VARIANT][@CONSTRAINT]")]
     pub packages: Vec<String>,
-    /// The file to write
+    /// Write the bundle to this file
     #[arg(short, long, value_name = "FILE")]
     pub output: PathBuf,
     /// Carry the requirements of this variant only (repeatable)
@@ -52,32 +57,36 @@ pub struct Arguments {
     /// Carry optional requirements too
     #[arg(long)]
     pub with_optional: bool,
-    /// Accept that this package pins no images, because it needs none (repeatable)
+    /// Do not look for images in the charts of this package, which pins none (repeatable)
     #[arg(long, value_name = "PACKAGE")]
     pub no_images: Vec<PackageName>,
-    /// Accept images named by tag only: carry what the tag points at now
+    /// Use this Helm (4.0.0 or newer) to find the images of packages that pin none [default: helm
+    /// on PATH]
+    #[arg(long, value_name = "FILE")]
+    pub helm: Option<PathBuf>,
+    /// Accept images that a package lists by tag only: carry what the tag points at now
     #[arg(long)]
     pub allow_unpinned_images: bool,
     /// Leave out signatures and other attachments that cannot be carried; the bundle names them
     #[arg(long)]
     pub allow_missing_referrers: bool,
-    /// Carry images for this platform only (repeatable): linux/amd64. All that they are for when
-    /// not given
+    /// Carry images for this platform only (repeatable), such as linux/amd64 [default: all]
     #[arg(long, value_name = "OS/ARCH[/VARIANT]", value_parser = platform)]
     pub platform: Vec<Platform>,
-    /// Carry layers too that may not be distributed (Windows), from where their images say
+    /// Carry non-distributable layers (Windows) too
     #[arg(long)]
     pub foreign_layers: bool,
     /// What is carried without packages.
     #[command(flatten)]
-    pub beside: Beside,
+    pub unpackaged: UnpackagedFlags,
     /// Who signs the bundle.
     #[command(flatten)]
     pub keys: SignKeys,
-    /// Which image gets a tag that two packages pin differently (repeatable)
+    /// Choose the image that gets a tag that two packages pin differently (repeatable)
     #[arg(long, value_name = "REF=DIGEST")]
     pub tag: Vec<TagChoice>,
-    /// Fetch OCI content through this registry, which holds it under MIRROR/HOST/PATH
+    /// Fetch through this mirror: images and OCI charts from any registry that holds them under
+    /// HOST/PATH; indexes and classic charts too if it is a kubepkg mirror
     #[arg(long, value_name = "URL")]
     pub mirror: Option<String>,
     /// Where packages come from.
@@ -98,13 +107,18 @@ const EXAMPLE: &str = "Example:\n  kubepkg bundle create web -o site.tar --repo 
                        https://packages.example.com/index.yaml --public-key release.pub";
 
 const LONG: &str = "\
-What is trusted: the indexes, when one of the given public keys signed them; all other content \
-by the digests the indexes pin. Nothing vouches for what is named with --image, --images-from, \
---chart or --file: import takes it with --allow-unpinned-images, or when the bundle was signed \
-(--sign-key, or `bundle sign` later) by a key given there with --bundle-key. What is written: FILE, which appears whole or not at all, a \
-file beside it while the work goes on, and the memory of what was accepted \
-(~/.local/state/kubepkg), so that an older index is refused next time. A second run with the same \
-FILE needs --force; it needs no key for a repository that was used before. The index file of a repository that was made with `repo index --url URL` counts as the repository at URL.
+What is trusted: indexes that the given keys signed, and all other content by the digests that \
+they pin. A repository that was used before needs no key. An index file made with `repo index --url \
+URL` counts as the repository at URL.
+
+If a package pins no images, Helm renders its charts to find them, and import needs \
+--allow-unpinned-images. Content without a package (--image, --images-from, --wanted, --chart, \
+--file) needs a signed bundle (--sign-key, or `bundle sign` later) and --bundle-key at import. Only \
+a bundle without any packages can use --allow-unpinned-images instead.
+
+What is written: FILE.partial, which becomes FILE when it is complete, and the trust record in \
+~/.local/state/kubepkg. After an interruption the same command resumes. A second run after success \
+needs --force.
 
 Example:
   kubepkg bundle create web -o site.tar --repo https://packages.example.com/index.yaml \\
@@ -138,6 +152,9 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let state = State::of_user(printer);
     let remembered = state.read()?;
     let options = options(&arguments, remembered, printer)?;
+    if !options.repositories.is_empty() {
+        state.check_writable()?;
+    }
     let signers = arguments.keys.read(printer)?;
     let keys: Vec<&PrivateKey> = signers.keys().map(|(_, key)| key).collect();
     let client = arguments
@@ -145,17 +162,33 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     let tables = Cache::of_user();
     let meter = Meter::new(printer);
-    let again = "nothing was left behind; run the same command to begin again";
+    let again = "run the same command to resume";
+    let finder = Arc::new(HelmFinder {
+        helm: arguments.helm,
+    });
     let began = Instant::now();
-    let created = interrupt::run(printer, again, async {
+    let created = interrupt::run_on_one_thread(printer, again, async {
         let tables = tables.as_ref().map(|tables| tables as _);
-        Ok(create(&client, &options, &keys, tables, &meter).await?)
-    })?;
-    if !state.save(&options.remembered, &created.remembered)? {
-        printer.warn(
-            "another run has accepted something else of these repositories meanwhile, and that \
-             is what stays remembered",
-        );
+        Ok(create_with_finder(&client, &options, &keys, tables, Some(finder), &meter).await?)
+    });
+    drop(meter);
+    let created = created.inspect_err(|error| mention_partial(&options.output, error, printer))?;
+    // The bundle is complete. Failing now would make the same command refuse to overwrite it.
+    match state.save(&options.remembered, &created.remembered) {
+        Ok(true) => {}
+        Ok(false) => {
+            printer.warn("another run changed the trust record meanwhile; its version stays")
+        }
+        Err(error) => printer.warn(&format!(
+            "{:#}; a later run will not notice an index older than this one",
+            anyhow::Error::from(error)
+        )),
+    }
+    if created.reused > 0 {
+        printer.say(&format!(
+            "resumed: reused {} of an earlier run",
+            size(created.reused)
+        ));
     }
     for warning in &created.warnings {
         printer.warn(warning);
@@ -175,6 +208,21 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     ))
 }
 
+/// Tells the user about the partial file that a failed run leaves.
+fn mention_partial(output: &Path, error: &anyhow::Error, printer: &Printer) {
+    let partial = partial_path(output);
+    let never_opened = matches!(
+        error.downcast_ref(),
+        Some(CreateError::Locked(_) | CreateError::Exists(_))
+    );
+    if partial.is_file() && !never_opened {
+        printer.say(&format!(
+            "kept {}: the same command resumes from it; delete it to free the space",
+            text::one_line(&partial.to_string_lossy())
+        ));
+    }
+}
+
 fn options(
     arguments: &Arguments,
     remembered: Remembered,
@@ -187,7 +235,8 @@ fn options(
         .hint("give the name of a file with -o")
         .into());
     }
-    if arguments.packages.is_empty() && arguments.lock.is_none() && arguments.beside.is_empty() {
+    if arguments.packages.is_empty() && arguments.lock.is_none() && arguments.unpackaged.is_empty()
+    {
         return Err(
             CommandError::usage("nothing is named that should be carried")
                 .hint("name packages, or use --lock, --image, --images-from, --wanted, --chart or --file")
@@ -206,7 +255,7 @@ fn options(
         }
     }
     let unpackaged = arguments
-        .beside
+        .unpackaged
         .read(arguments.platform.is_empty(), printer)?;
     let (repositories, given) = match requests.is_empty() {
         true if unpackaged.is_empty() => {
@@ -300,17 +349,8 @@ fn platform(text: &str) -> Result<Platform, String> {
 const MAX_LOCK: u64 = 16 * 1024 * 1024;
 
 fn read_lock(file: &Path) -> anyhow::Result<Lock> {
-    use std::io::Read as _;
-    let failed = |error| CommandError::io("cannot read the lock", error).at(file.display());
-    let mut text = String::new();
-    std::fs::File::open(file)
-        .and_then(|open| open.take(MAX_LOCK + 1).read_to_string(&mut text))
-        .map_err(failed)?;
-    if text.len() as u64 > MAX_LOCK {
-        return Err(CommandError::usage("this file is too large to be a lock")
-            .at(file.display())
-            .into());
-    }
+    let text = text::read_file(file, MAX_LOCK)
+        .map_err(|error| lists::unreadable("lock", error).at(file.display()))?;
     Lock::read(&text).map_err(|error| {
         CommandError::usage(error.to_string())
             .at(file.display())

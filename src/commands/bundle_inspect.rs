@@ -16,9 +16,8 @@ use crate::summary;
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg bundle inspect site.tar",
-    after_long_help = "Reads the head of the file only. Nothing is trusted and nothing is \
-                       checked but the form: use bundle verify before you believe it. Nothing \
-                       is written.\n\nExample:\n  kubepkg bundle inspect site.tar -o json"
+    after_long_help = "Show the head of the file. Only its form is checked: run bundle verify \
+                       before you trust it. Nothing is written.\n\nExample:\n  kubepkg bundle inspect site.tar -o json"
 )]
 pub struct Arguments {
     /// The bundle; - for stdin

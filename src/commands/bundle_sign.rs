@@ -16,13 +16,12 @@ use crate::summary;
 #[derive(Debug, clap::Args)]
 #[command(
     after_help = "Example:\n  kubepkg bundle sign site.tar --sign-key site.key",
-    after_long_help = "The signature is over the head, which names the digest of every byte. Look \
-                       at it first (bundle inspect). What is written: the bundle's signature slot, \
-                       in place; the bundle's id and all other bytes stay. While that is done the \
-                       old signatures lie beside it (FILE.signatures): a run that was interrupted \
-                       is simply run again. A second run with the \
-                       same key changes nothing; other keys add their signatures. Import and \
-                       verify take the public key with --bundle-key.\n\n\
+    after_long_help = "Sign the head, which holds the digest of all content. Review it first with \
+                       bundle inspect. Import and verify take the public key with --bundle-key.\n\n\
+                       What is written: the signature slot, in place; the bundle id and all other \
+                       bytes stay. FILE.signatures holds the old signatures meanwhile, so you can \
+                       repeat an interrupted run. A second run with the same key changes nothing; \
+                       another key adds its signature.\n\n\
                        Example:\n  kubepkg bundle sign site.tar --sign-key site.key"
 )]
 pub struct Arguments {
@@ -32,7 +31,7 @@ pub struct Arguments {
     /// Who signs.
     #[command(flatten)]
     pub keys: SignKeys,
-    /// Begin with no signatures where those that are there cannot be read
+    /// Discard the existing signatures if they cannot be read
     #[arg(long)]
     pub force: bool,
 }

@@ -38,10 +38,13 @@ fn every_form_of_a_reference_arrives() {
     for reference in [&by_tag, &by_digest, &second, &both, &elsewhere] {
         call.extend(["--image", reference]);
     }
-    maker.create(&call).ok().says("no package vouches");
+    maker
+        .create(&call)
+        .ok()
+        .says("(--bundle-key), or --allow-unpinned-images");
     maker
         .import_on_its_word()
-        .says("5 images belong to no package and are taken on the bundle's word");
+        .says("5 images belong to no package; accepted because of --allow-unpinned-images");
     let mirror = maker.serve();
     let place = maker.place("team/web");
     let elsewhere = place.replace(
@@ -117,7 +120,7 @@ fn nothing_comes_in_without_somebodys_word() {
     maker.create(&["--image", &format!("{web}:1")]).ok();
     maker.key("site");
     maker.key("other");
-    let says = "belong to no package, so nobody vouches";
+    let says = "1 image belongs to no package, so nobody vouches";
     // the flag for keys of repositories checks nothing here
     maker
         .import(&["--public-key", "site.pub"])
@@ -318,15 +321,16 @@ fn what_a_mirror_was_asked_for_in_vain_is_brought_by_the_next_bundle() {
         maker
             .create(&["--wanted", "wanted"])
             .ok()
-            .says("nowhere:9 is wanted and left out, for it cannot be had");
+            .says("left out: the registry does not have ")
+            .says("nowhere:9");
     }
     maker
         .scratch
         .write("odd", "foo.bar_baz/x:1\nno.such.host.invalid/x:1\n");
     maker
         .create(&["--wanted", "odd"])
-        .fails(4, "nothing of what is wanted can be had")
-        .says("left out of what is wanted: \"foo.bar_baz/x:1\"");
+        .fails(4, "none of the wanted images is available")
+        .says("left out: \"foo.bar_baz/x:1\"");
     maker.scratch.write("none", "");
     maker
         .create(&["--wanted", "none"])
@@ -437,10 +441,11 @@ fn files_keep_their_names_and_bytes() {
         .fails(2, "two files are to be called \"a\"");
     maker
         .create(&["--file", "none=a"])
-        .fails(1, "read the file to carry");
+        .fails(1, "read the file to carry")
+        .says("the local path comes first");
     maker
         .create(&["--file", ".=a"])
-        .fails(2, "no ordinary file");
+        .fails(2, "not a regular file");
     maker
         .create(&["--file", "f1=../a"])
         .fails(2, "no name for a carried file");
@@ -512,15 +517,15 @@ fn beside_packages_only_a_signature_of_the_bundle_lets_other_content_in() {
         ];
         scratch.run(&[&call[..], flags].concat())
     };
-    import(&[]).fails(3, "belong to no package");
+    import(&[]).fails(3, "to no package");
     // it is about the images of packages, and lets nothing else in
-    import(&["--allow-unpinned-images"]).fails(3, "belong to no package");
+    import(&["--allow-unpinned-images"]).fails(3, "to no package");
     scratch
         .run(&["bundle", "sign", "site.tar", "--sign-key", "site.key"])
         .ok();
     import(&["--bundle-key", "site.pub"])
         .ok()
-        .says("which signed the bundle, vouches");
+        .says("1 image belongs to no package; accepted because key");
 }
 
 #[test]

@@ -1,6 +1,8 @@
 //! `bundle create` when the other side fails, lies or stalls: a small trouble is overcome, any
 //! other ends with an exit code, a message that says where, and nothing left behind.
 
+mod several;
+
 use kubepkg_core::Algorithm;
 use kubepkg_core::descriptor::media_type;
 use kubepkg_test_support::image::{artifact, index};
@@ -310,7 +312,7 @@ fn plain_http_is_for_this_machine_only() {
 }
 
 #[test]
-fn ctrl_c_leaves_nothing_behind() {
+fn ctrl_c_before_any_download_leaves_nothing_behind() {
     let (publisher, image) = Publisher::of_web();
     publisher
         .upstream
@@ -328,7 +330,7 @@ fn ctrl_c_leaves_nothing_behind() {
         assert_eq!(code, Some(130), "{lines:#?}");
         let said = lines.join("\n");
         assert!(said.contains("error: interrupted"), "{said}");
-        assert!(said.contains("hint: nothing was left behind"), "{said}");
+        assert!(said.contains("hint: run the same command"), "{said}");
         assert_eq!(publisher.scratch.names(), before);
     }
 }

@@ -314,3 +314,28 @@ fn a_bundle_is_looked_at_through_a_pipe() {
         assert!(output.status.success() && told.is_empty(), "{file}: {told}");
     }
 }
+
+#[test]
+fn a_wanted_list_may_be_saved_by_powershell() {
+    let (publisher, _) = Publisher::of_web();
+    let list = format!("\u{FEFF}{}/web:1.0 # urgent\r\n", publisher.upstream.host());
+    let utf16: Vec<u8> = list.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    publisher.scratch.write("wanted.txt", utf16);
+    publisher.create(&["--wanted", "wanted.txt"]).ok();
+    assert_eq!(publisher.head()["images"].as_array().unwrap().len(), 1);
+}
+
+#[test]
+fn a_lock_may_be_saved_by_powershell() {
+    let (publisher, _) = Publisher::of_web();
+    let (scratch, repo) = (&publisher.scratch, publisher.repo());
+    let plan = ["plan", "web", "--lock", "web.lock", "--repo", &repo];
+    scratch
+        .run(&[&plan[..], &["--public-key", "release.pub"]].concat())
+        .ok();
+    let lock = format!("\u{FEFF}{}", scratch.read("web.lock").replace('\n', "\r\n"));
+    let utf16: Vec<u8> = lock.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    scratch.write("web.lock", utf16);
+    publisher.create(&["--lock", "web.lock"]).ok();
+    assert_eq!(publisher.carried(), ["web"]);
+}

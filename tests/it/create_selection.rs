@@ -57,7 +57,7 @@ fn packages_and_versions_that_are_not_there() {
 }
 
 #[test]
-fn a_package_without_images_has_to_be_owned_up_to() {
+fn without_helm_a_package_that_pins_no_images_needs_the_flag() {
     let publisher = Publisher::new();
     let chart = Chart::new("web", "1.0.0", "web:1");
     let repository = publisher.chart(&chart);
@@ -69,9 +69,9 @@ fn a_package_without_images_has_to_be_owned_up_to() {
         .refuses(
             &["web"],
             1,
-            "package web pins no images; add them to the recipe",
+            "package web pins no images, and finding them in its charts failed",
         )
-        .says("hint: if they really run none, say so: --no-images web");
+        .says("--no-images web");
     publisher.refuses(
         &["web", "db", "--no-images", "web", "--no-images", "db"],
         2,

@@ -75,6 +75,18 @@ fn one_platform_of_an_index_keeps_its_digest() {
 }
 
 #[test]
+fn an_image_with_one_of_its_platforms_has_a_name_for_containerd() {
+    let maker = upstream_of("web", &wide().0);
+    create(&maker, "web", &["--platform", "linux/amd64"]).ok();
+    let bundle = std::fs::read(maker.scratch.path("site.tar")).unwrap();
+    let name = format!(
+        r#""io.containerd.image.name":"{}/web:1""#,
+        maker.upstream.host()
+    );
+    assert!(String::from_utf8_lossy(&bundle).contains(&name));
+}
+
+#[test]
 fn an_image_for_other_platforms_only_is_refused() {
     let (image, _) = wide();
     let maker = upstream_of("web", &image);

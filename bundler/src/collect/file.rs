@@ -12,6 +12,7 @@ use kubepkg_core::file::{EMPTY_CONFIG, LAYER};
 
 use super::{Collected, From, Source};
 use crate::CreateError;
+use crate::error::READ_FILE;
 use crate::unpackaged::LooseFile;
 
 /// Bytes read at a time.
@@ -47,7 +48,7 @@ pub fn collect(file: &LooseFile) -> Result<Collected, CreateError> {
 /// Opens a file whose content is to be carried. Pipes and folders have none that stays.
 pub fn open(path: &Path) -> Result<File, CreateError> {
     let failed = |source| CreateError::Io {
-        action: "read the file to carry",
+        action: READ_FILE,
         path: path.to_owned(),
         source,
     };
@@ -73,7 +74,7 @@ pub fn pieces(
             Err(error) if error.kind() == std::io::ErrorKind::Interrupted => {}
             Err(source) => {
                 return Err(CreateError::Io {
-                    action: "read the file to carry",
+                    action: READ_FILE,
                     path: path.to_owned(),
                     source,
                 });

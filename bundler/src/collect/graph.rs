@@ -149,7 +149,8 @@ pub async fn walk(
                 {
                     let hole = super::hole(ATTESTATION, reference.to_string(), &error);
                     into.holes.push(hole);
-                    into.ghosts.push((image.clone(), child.digest));
+                    into.missing_attestations
+                        .push((image.clone(), child.digest));
                     continue;
                 }
                 (found, _) => found?,

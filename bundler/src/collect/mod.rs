@@ -4,6 +4,7 @@
 mod chart;
 pub mod file;
 mod graph;
+mod items;
 mod referrers;
 mod scope;
 
@@ -11,22 +12,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use bytes::Bytes;
-use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use kubepkg_core::bundle::format::MAX_REASON;
 use kubepkg_core::bundle::head::{
-    ATTESTATION, Class, HeadChart, HeadImage, HeadReferrer, HeadTree, Hole, REFERRERS,
+    ATTESTATION, Class, HeadChart, HeadImage, HeadReferrer, HeadTree, Hole,
 };
 use kubepkg_core::descriptor::Descriptor;
 use kubepkg_core::digest::Digest;
-use kubepkg_core::name::PackageName;
-use kubepkg_core::pins::{ChartPin, Pins};
 use kubepkg_core::reference::Reference;
 
+pub use items::{Item, collect};
 pub use scope::{Fetched, Scope};
 
 use crate::CreateError;
-use crate::tags::{Images, Wanted, lacking};
-use crate::unpackaged::{Chart, LooseFile, Unpackaged};
 
 /// Manifests of one image, or about one, that are asked for at the same time. Requests in all are
 /// bounded elsewhere; this bounds the answers that wait for their turn.
@@ -75,8 +72,10 @@ pub struct Collected {
     pub notes: Vec<String>,
     /// Layers that may not be distributed were left out.
     pub foreign: bool,
+    /// Some images were found in charts.
+    pub discovered: bool,
     /// Images, and the attestations that their registry does not have.
-    ghosts: Vec<(Reference, Digest)>,
+    missing_attestations: Vec<(Reference, Digest)>,
 }
 
 impl Collected {
@@ -123,7 +122,7 @@ impl Collected {
 
     /// An attestation that one registry lacks may have come from another: then it is no hole.
     /// An image that lacks one is sparse.
-    fn lay_ghosts(&mut self) {
+    fn settle_attestations(&mut self) {
         let here = &self.here;
         self.holes.retain(|hole| {
             let digest = hole
@@ -134,13 +133,27 @@ impl Collected {
                 || digest.is_none_or(|digest: Digest| !here.contains_key(&digest))
         });
         let lacking = self
-            .ghosts
+            .missing_attestations
             .iter()
             .filter(|(_, digest)| !here.contains_key(digest));
         let lacking: BTreeSet<&Reference> = lacking.map(|(image, _)| image).collect();
         for image in &mut self.images {
             image.sparse |= lacking.contains(&image.reference);
         }
+    }
+
+    /// Removes duplicates and all traces of the order in which answers arrived.
+    pub fn normalize(&mut self) {
+        self.settle_attestations();
+        // A referrer is found once for every image that shares its subject.
+        self.referrers.sort_by(HeadReferrer::order);
+        self.referrers.dedup();
+        self.holes.sort();
+        self.holes.dedup();
+        // A chart may be named with two spellings of its version.
+        self.charts.sort_by(HeadChart::order);
+        self.charts.dedup();
+        self.notes.sort();
     }
 
     /// Whether nothing was found.
@@ -162,7 +175,8 @@ impl Collected {
         self.holes.extend(other.holes);
         self.notes.extend(other.notes);
         self.foreign |= other.foreign;
-        self.ghosts.extend(other.ghosts);
+        self.discovered |= other.discovered;
+        self.missing_attestations.extend(other.missing_attestations);
         for (digest, (class, bytes)) in other.here {
             self.have(digest, class, bytes);
         }
@@ -170,73 +184,6 @@ impl Collected {
             self.want(source);
         }
     }
-}
-
-/// One thing to look up.
-enum Item {
-    Chart(ChartPin, BTreeSet<PackageName>),
-    Tree(Reference, BTreeSet<PackageName>),
-    Image(Reference, Wanted),
-    /// A chart that no package pins.
-    FurtherChart(Chart),
-    File(LooseFile),
-}
-
-/// Looks up the charts and trees of `pins`, all `images` and what is `unpackaged`, `jobs` things
-/// at a time. Referrers that cannot be had are an error, or holes where these are allowed.
-pub async fn collect(
-    scope: &Scope<'_>,
-    pins: &Pins,
-    images: &Images,
-    unpackaged: &Unpackaged,
-    allow_missing_referrers: bool,
-    jobs: usize,
-) -> Result<Collected, CreateError> {
-    let charts = pins
-        .charts
-        .iter()
-        .map(|(pin, by)| Item::Chart(pin.clone(), by.clone()));
-    let trees = pins
-        .trees
-        .iter()
-        .map(|(tree, by)| Item::Tree(tree.clone(), by.clone()));
-    let images = images
-        .iter()
-        .map(|(image, wanted)| Item::Image(image.clone(), wanted.clone()));
-    let further = unpackaged.further_charts(&pins.charts);
-    let further = further.map(|chart| Item::FurtherChart(chart.clone()));
-    let files = unpackaged.files.iter().map(|file| Item::File(file.clone()));
-    let items: Vec<Item> = charts
-        .chain(trees)
-        .chain(images)
-        .chain(further)
-        .chain(files)
-        .collect();
-    let mut all = Collected::default();
-    let mut found = stream::iter(items)
-        .map(|item| one(scope, item))
-        .buffer_unordered(jobs);
-    while let Some(mut collected) = found.try_next().await? {
-        for (of, error) in std::mem::take(&mut collected.lacking) {
-            if !allow_missing_referrers {
-                let source = Box::new(error);
-                return Err(CreateError::Referrers { of, source });
-            }
-            collected.holes.push(hole(REFERRERS, of, &error));
-        }
-        all.merge(collected);
-    }
-    all.lay_ghosts();
-    // the same referrer is found once for every image that shares its subject
-    all.referrers.sort_by(HeadReferrer::order);
-    all.referrers.dedup();
-    all.holes.sort();
-    all.holes.dedup();
-    // the same chart under two spellings of its version
-    all.charts.sort_by(HeadChart::order);
-    all.charts.dedup();
-    all.notes.sort();
-    Ok(all)
 }
 
 /// A hole as the head names it; the reason is cut to what the format takes.
@@ -248,57 +195,6 @@ fn hole(kind: &str, of: String, error: &dyn std::error::Error) -> Hole {
         kind: kind.to_owned(),
         of,
         why,
-    }
-}
-
-async fn one(scope: &Scope<'_>, item: Item) -> Result<Collected, CreateError> {
-    match item {
-        Item::Chart(pin, by) => chart::pinned(scope, pin, by).await,
-        Item::FurtherChart(chart) => chart::further(scope, chart).await,
-        Item::File(file) => match tokio::task::spawn_blocking(move || file::collect(&file)).await {
-            Ok(collected) => collected,
-            Err(panic) => std::panic::resume_unwind(panic.into_panic()),
-        },
-        Item::Tree(reference, by) => {
-            let mut collected = Collected::default();
-            let found = graph::collect(scope, &reference, Class::Tree, &mut collected).await?;
-            collected.trees.push(HeadTree {
-                reference,
-                manifest: found.manifest,
-                packages: by.into_iter().collect(),
-            });
-            Ok(collected)
-        }
-        Item::Image(reference, wanted) if wanted.may_lack => {
-            let sure = Wanted {
-                may_lack: false,
-                ..wanted
-            };
-            let item = Item::Image(reference.clone(), sure);
-            match Box::pin(one(scope, item)).await {
-                Err(error) if !matches!(&error, CreateError::Remote(error) if error.is_of_us()) => {
-                    let mut none = Collected::default();
-                    none.notes.push(lacking(&reference, &error));
-                    Ok(none)
-                }
-                found => found,
-            }
-        }
-        Item::Image(reference, wanted) => {
-            let mut collected = Collected::default();
-            let found = graph::collect(scope, &reference, Class::Layer, &mut collected).await?;
-            collected.images.push(HeadImage {
-                untagged: wanted.untagged,
-                reference,
-                manifest: found.manifest,
-                platforms: found.platforms,
-                file: None,
-                sparse: found.sparse,
-                packages: wanted.by.into_iter().collect(),
-                pinned: wanted.pinned,
-            });
-            Ok(collected)
-        }
     }
 }
 

@@ -91,7 +91,7 @@ async fn what_belongs_to_no_package_takes_no_tag_of_one() {
     let mut trusted = publisher.trusted();
     // beside packages the flag lets nothing else in
     trusted.allow_unpinned_images = true;
-    refused(&Site::new(), &forge, &trusted, "nobody vouches for them").await;
+    refused(&Site::new(), &forge, &trusted, "nobody vouches for").await;
     // nor does who signs the bundle give it away
     let key = PrivateKey::generate().unwrap();
     forge.signers = vec![key.to_pem().unwrap().to_string()];

@@ -1,25 +1,27 @@
-//! What goes into a bundle beside packages: images, charts and files that are named one by one
-//! or in lists of other tools.
+//! The flags for content without packages: images, charts and files, named singly or in lists.
 
 use std::collections::BTreeSet;
-use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use kubepkg_bundler::{Chart, LooseFile, Unpackaged};
+use kubepkg_core::error::shown;
 use kubepkg_core::file::FileName;
+use kubepkg_core::location::redacted;
 use kubepkg_core::reference::Reference;
 use kubepkg_images::lists::{self, ListedChart, ListedImage};
-use serde::Deserialize;
 
+use super::lists::{content, display_name, is_stdin, read_wanted};
 use crate::error::CommandError;
 use crate::printer::Printer;
 
 const HEADING: &str = "Content without packages";
 
+const FILE_FORM: &str = "write it as PATH=NAME: the local path, then its name in the mirror";
+
 /// Flags that name content without packages.
 #[derive(Debug, clap::Args)]
-pub struct Beside {
+pub struct UnpackagedFlags {
     /// Carry this image too, by tag, digest or both (repeatable)
     #[arg(help_heading = HEADING, long, value_name = "REF")]
     pub image: Vec<Reference>,
@@ -27,52 +29,63 @@ pub struct Beside {
     /// a line, or a list of Hauler, Zarf, k3s, Rancher, oc-mirror, `helm images`, `kubepkg images`
     #[arg(help_heading = HEADING, long, value_name = "FILE")]
     pub images_from: Vec<PathBuf>,
-    /// Carry what a mirror was asked for in vain; - for stdin. FILE is what `mirror wanted` writes
-    /// with --references or -o json. What cannot be had is left out, and told
+    /// Carry the images that a mirror lacked; - for stdin. FILE is the output of `mirror wanted`
+    /// with --references or -o json. Unavailable images are left out with a warning
     #[arg(help_heading = HEADING, long, value_name = "FILE")]
     pub wanted: Option<PathBuf>,
     /// Carry this chart too, without its images (repeatable): https://…/NAME@VERSION or
     /// oci://…/NAME:VERSION
     #[arg(help_heading = HEADING, long, value_name = "CHART")]
-    pub chart: Vec<ChartArgument>,
-    /// Carry this file too, and call it NAME, any UTF-8 path (repeatable)
+    pub chart: Vec<String>,
+    /// Carry the local file PATH; the mirror serves it as /files/NAME (repeatable):
+    /// ./downloads/k3s=k3s
     #[arg(help_heading = HEADING, long, value_name = "PATH=NAME")]
     pub file: Vec<FileArgument>,
 }
-
-/// `URL/NAME@VERSION` or `oci://HOST/PATH/NAME:VERSION`.
-#[derive(Clone, Debug)]
-pub struct ChartArgument(Chart);
 
 /// `PATH=NAME`.
 #[derive(Clone, Debug)]
 pub struct FileArgument(LooseFile);
 
-impl FromStr for ChartArgument {
-    type Err = String;
+/// Parses `--chart`. The flag parser would repeat a refused URL with its secrets.
+fn parse_chart(text: &str) -> Result<Chart, CommandError> {
+    let (front, query) = text.split_at(text.find('?').unwrap_or(text.len()));
+    // The query may also follow the repository: `URL?QUERY/NAME@VERSION`.
+    split_chart(front, query)
+        .or_else(|why| split_chart(text, "").map_err(|_| why))
+        .map_err(|why| CommandError::usage(why).at(format!("--chart {}", redacted(text))))
+}
 
-    fn from_str(text: &str) -> Result<Self, String> {
-        let form = "write it as https://charts.example.com/NAME@1.2.3 or \
+/// Parses `URL/NAME@VERSION` or `oci://HOST/PATH/NAME:VERSION`.
+fn split_chart(text: &str, query: &str) -> Result<Chart, String> {
+    let form = "write it as https://charts.example.com/NAME@1.2.3 or \
                     oci://registry.example.com/charts/NAME:1.2.3";
-        let separator = if text.starts_with("oci://") { ':' } else { '@' };
-        if text.starts_with("oci://") && text.contains('@') {
-            return Err("a chart is named by its version, not by a digest".to_owned());
-        }
-        let (place, version) = text
-            .rsplit_once(separator)
-            .filter(|(_, version)| !version.contains('/'))
-            .ok_or_else(|| format!("it has no version; {form}"))?;
-        let (repository, name) = place
-            .rsplit_once('/')
-            .filter(|(repository, _)| repository.contains("://") && !repository.ends_with(":/"))
-            .ok_or_else(|| form.to_owned())?;
-        chart(repository, name, version).map(ChartArgument)
+    let separator = if text.starts_with("oci://") { ':' } else { '@' };
+    if text.starts_with("oci://") && text.contains('@') {
+        return Err(
+            "an OCI chart is named by its exact version, not by a digest: NAME:1.2.3".to_owned(),
+        );
     }
+    let (place, version) = text
+        .rsplit_once(separator)
+        .filter(|(_, version)| !version.contains('/'))
+        .ok_or_else(|| format!("it has no version; {form}"))?;
+    let (repository, name) = place
+        .rsplit_once('/')
+        .filter(|(repository, _)| repository.contains("://") && !repository.ends_with(":/"))
+        .ok_or_else(|| form.to_owned())?;
+    chart(&format!("{repository}{query}"), name, version)
 }
 
 fn chart(repository: &str, name: &str, version: &str) -> Result<Chart, String> {
     if name.is_empty() || version.is_empty() {
         return Err("a chart has a name and a version".to_owned());
+    }
+    if version.contains(['~', '^', '*', '<', '>', '=', '|', ',', ' ']) || version.ends_with(".x") {
+        return Err(format!(
+            "\"{}\" is a range; give an exact version such as 1.2.3",
+            shown(version)
+        ));
     }
     Ok(Chart {
         repository: repository.parse().map_err(|e| format!("{e}"))?,
@@ -86,11 +99,11 @@ impl FromStr for FileArgument {
 
     fn from_str(text: &str) -> Result<Self, String> {
         // a name may hold '=', and a path seldom does
-        let (path, name) = text.split_once('=').ok_or("write it as PATH=NAME")?;
+        let (path, name) = text.split_once('=').ok_or(FILE_FORM)?;
         if path.is_empty() {
             return Err("there is no path before '='".to_owned());
         }
-        let name: FileName = name.parse().map_err(|e| format!("{e}"))?;
+        let name: FileName = name.parse().map_err(|e| format!("{e}; {FILE_FORM}"))?;
         Ok(FileArgument(LooseFile {
             path: path.into(),
             name,
@@ -98,7 +111,7 @@ impl FromStr for FileArgument {
     }
 }
 
-impl Beside {
+impl UnpackagedFlags {
     /// Whether nothing is named.
     pub fn is_empty(&self) -> bool {
         self.image.is_empty()
@@ -112,7 +125,11 @@ impl Beside {
     pub fn read(&self, any_platform: bool, printer: &Printer) -> anyhow::Result<Unpackaged> {
         let mut all = Unpackaged {
             images: self.image.iter().cloned().collect(),
-            charts: self.chart.iter().map(|chart| chart.0.clone()).collect(),
+            charts: self
+                .chart
+                .iter()
+                .map(|text| parse_chart(text))
+                .collect::<Result<_, _>>()?,
             wanted: BTreeSet::new(),
             files: Vec::new(),
         };
@@ -128,12 +145,12 @@ impl Beside {
                 .into());
         }
         if let Some(file) = &self.wanted {
-            all.wanted = wanted(file, printer)?;
+            all.wanted = read_wanted(file, printer)?;
         }
         for file in &self.images_from {
-            let list = lists::read(&content(file)?, &shown(file))?;
+            let list = lists::read(&content(file)?, &display_name(file))?;
             for note in &list.notes {
-                printer.warn(&format!("{}: {note}", shown(file)));
+                printer.warn(&format!("{}: {note}", display_name(file)));
             }
             let mut partial = BTreeSet::new();
             for image in &list.images {
@@ -145,7 +162,7 @@ impl Beside {
                 printer.warn(&format!(
                     "{} wants some images for {} only; all platforms are carried. --platform \
                      chooses for the whole bundle",
-                    shown(file),
+                    display_name(file),
                     partial.join(", ")
                 ));
             }
@@ -157,61 +174,10 @@ impl Beside {
     }
 }
 
-/// What a mirror was asked for in vain, as `mirror wanted` writes it. Whoever reaches a mirror can
-/// ask it for anything, so what is no reference is told and left out.
-fn wanted(file: &Path, printer: &Printer) -> anyhow::Result<BTreeSet<Reference>> {
-    let bytes = content(file)?;
-    let wrong = |why: String| {
-        CommandError::usage(why)
-            .at(shown(file))
-            .hint("give what kubepkg mirror wanted writes with --references or -o json")
-    };
-    if bytes.len() > lists::MAX_BYTES {
-        return Err(wrong("this file is too large to be a list".to_owned()).into());
-    }
-    let text = String::from_utf8(bytes).map_err(|_| wrong("this is no text".to_owned()))?;
-    let names: Vec<String> = match text.trim_start().starts_with('{') {
-        true => {
-            let list: WantedList =
-                serde_json::from_str(&text).map_err(|error| wrong(error.to_string()))?;
-            list.references
-                .into_iter()
-                .map(|entry| entry.reference)
-                .collect()
-        }
-        false => {
-            let lines = text.lines().map(str::trim);
-            let lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
-            lines.map(str::to_owned).collect()
-        }
-    };
-    let mut wanted = BTreeSet::new();
-    for name in names {
-        match name.parse() {
-            Ok(reference) => {
-                wanted.insert(reference);
-            }
-            Err(error) => printer.warn(&format!("left out of what is wanted: {error}")),
-        }
-    }
-    Ok(wanted)
-}
-
-/// What of `mirror wanted -o json` is read.
-#[derive(Deserialize)]
-struct WantedList {
-    references: Vec<WantedEntry>,
-}
-
-#[derive(Deserialize)]
-struct WantedEntry {
-    reference: String,
-}
-
 /// The reference of an image; the list was read by the same rules.
 fn reference(file: &Path, image: &ListedImage) -> Result<Reference, CommandError> {
     image.reference.parse().map_err(|error| {
-        let place = format!("{}, line {}", shown(file), image.line);
+        let place = format!("{}, line {}", display_name(file), image.line);
         CommandError::usage(format!("{error}")).at(place)
     })
 }
@@ -220,7 +186,7 @@ fn listed_chart(file: &Path, listed: &ListedChart) -> Result<Chart, CommandError
     let wrong = |why: String| {
         CommandError::usage(format!("chart {}: {why}", listed.name)).at(format!(
             "{}, line {}",
-            shown(file),
+            display_name(file),
             listed.line
         ))
     };
@@ -229,31 +195,6 @@ fn listed_chart(file: &Path, listed: &ListedChart) -> Result<Chart, CommandError
             .hint("write the exact version into the list; which one is newest changes"));
     };
     chart(&listed.repository, &listed.name, version).map_err(wrong)
-}
-
-fn is_stdin(file: &Path) -> bool {
-    file.as_os_str() == "-"
-}
-
-fn shown(file: &Path) -> String {
-    match is_stdin(file) {
-        true => "stdin".to_owned(),
-        false => file.display().to_string(),
-    }
-}
-
-fn content(file: &Path) -> Result<Vec<u8>, CommandError> {
-    // one byte more than is taken tells that there is more
-    let limit = lists::MAX_BYTES as u64 + 1;
-    let mut bytes = Vec::new();
-    let read = match is_stdin(file) {
-        true => std::io::stdin().lock().take(limit).read_to_end(&mut bytes),
-        false => {
-            std::fs::File::open(file).and_then(|open| open.take(limit).read_to_end(&mut bytes))
-        }
-    };
-    read.map_err(|error| CommandError::io("cannot read the list", error).at(shown(file)))?;
-    Ok(bytes)
 }
 
 #[cfg(test)]
@@ -282,19 +223,21 @@ mod tests {
                 "v1",
             ),
         ] {
-            let chart = text.parse::<ChartArgument>().unwrap().0;
+            let chart = parse_chart(text).unwrap();
             assert_eq!(chart.repository, repository.parse().unwrap());
             assert_eq!((&*chart.name, &*chart.version), (name, version));
         }
         for bad in [
             "web@1",
+            "https://charts.example.com/web@~0.1",
+            "oci://r.example.com/web:1.x",
             "https://web@1",
             "https://charts.example.com/web",
             "oci://r.example.com:5000/web",
             "oci://r.example.com/web:1@sha256:00",
             "https://charts.example.com/@1",
         ] {
-            assert!(bad.parse::<ChartArgument>().is_err(), "{bad}");
+            assert!(parse_chart(bad).is_err(), "{bad}");
         }
     }
 
