@@ -125,8 +125,8 @@ impl Where {
                 bucket_place::refuse(
                     store,
                     "mirror user",
-                    "users are files of each mirror on a bucket: name the folder it is served with as \
-                     --local, e.g. --store /var/lib/kubepkg-mirror",
+                    "each mirror on a bucket has its own users: give --store the folder of \
+                     `kubepkg mirror serve --local`",
                 )?;
                 store_folder::must_exist(store)?;
                 FileStore::users_file(store)
