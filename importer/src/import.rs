@@ -209,14 +209,17 @@ async fn remembered<S: Store>(
     trusted: &Trusted,
 ) -> Result<Remembered, ImportError> {
     let repositories = &bundle.head().repositories;
-    let damaged = |url: &CanonicalUrl, error: MemoryError| ImportError::Memory {
-        url: url.clone(),
-        why: error.to_string(),
+    let unreadable = |url: &CanonicalUrl, error: MemoryError| match error.needs_newer_kubepkg() {
+        true => ImportError::NewerRecord(error),
+        false => ImportError::Memory {
+            url: url.clone(),
+            why: error.to_string(),
+        },
     };
     // without a repository nothing of this is looked at or changed
     let known = match (store.trust(KNOWN_ID).await?, repositories.first()) {
         (Some(json), Some(first)) => {
-            Known::from_value(&json).map_err(|error| damaged(&first.url, error))?
+            Known::from_value(&json).map_err(|error| unreadable(&first.url, error))?
         }
         _ => Known::default(),
     };
@@ -231,7 +234,7 @@ async fn remembered<S: Store>(
         ids.insert(entry_id(url));
         for id in ids {
             if let Some(json) = store.trust(&id).await? {
-                let memory = Memory::from_value(&json).map_err(|error| damaged(url, error))?;
+                let memory = Memory::from_value(&json).map_err(|error| unreadable(url, error))?;
                 memories.insert(id, memory);
             }
         }

@@ -2,7 +2,7 @@
 
 use kubepkg_core::store::{Batch, Cause, Change, Committed, Store};
 use kubepkg_core::time::Time;
-use kubepkg_core::trust::{KNOWN_ID, Known, Memory};
+use kubepkg_core::trust::{KNOWN_ID, Known, Memory, MemoryError};
 
 use crate::ImportError;
 use crate::import::MAX_CONFLICTS;
@@ -29,7 +29,10 @@ pub async fn reset<S: Store>(store: &S, id: &str, at: Time) -> Result<Option<u64
         let memory = store.trust(id).await?;
         let memory = memory.map(|json| Memory::from_value(&json));
         let known = store.trust(KNOWN_ID).await?;
-        let known = known.and_then(|json| Known::from_value(&json).ok());
+        let known = known.map(|json| Known::from_value(&json));
+        refuse_newer(memory.as_ref())?;
+        refuse_newer(known.as_ref())?;
+        let known = known.and_then(Result::ok);
         let known = known.and_then(|mut known| known.dropped(id).then(|| known.to_value()));
         let left = match memory {
             None if known.is_none() => return Ok(None),
@@ -57,4 +60,14 @@ pub async fn reset<S: Store>(store: &S, id: &str, at: Time) -> Result<Option<u64
         }
     }
     Err(ImportError::Busy(MAX_CONFLICTS))
+}
+
+/// A record that a newer release wrote is intact, so it must not be dropped as damaged.
+fn refuse_newer<T>(record: Option<&Result<T, MemoryError>>) -> Result<(), ImportError> {
+    match record {
+        Some(Err(error)) if error.needs_newer_kubepkg() => {
+            Err(ImportError::NewerRecord(error.clone()))
+        }
+        _ => Ok(()),
+    }
 }

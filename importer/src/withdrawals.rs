@@ -57,8 +57,10 @@ async fn in_repository<S: Store>(
 }
 
 fn unreadable(id: &str, error: &MemoryError) -> StoreError {
-    StoreError::Damaged {
-        path: Path::new("trust").join(format!("{id}.json")),
-        why: error.to_string(),
+    let path = Path::new("trust").join(format!("{id}.json"));
+    let why = error.to_string();
+    match error.needs_newer_kubepkg() {
+        true => StoreError::Unusable { path, why },
+        false => StoreError::Damaged { path, why },
     }
 }

@@ -5,6 +5,7 @@
 mod attacks;
 mod beside;
 mod change;
+mod newer_records;
 mod order;
 mod provenance;
 mod repeat;
