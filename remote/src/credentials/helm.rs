@@ -62,7 +62,10 @@ impl HelmRepository {
 
 pub(super) fn read(text: &[u8]) -> Result<Vec<HelmRepository>, String> {
     // The parser's message may quote a secret.
-    let root = go::parse(text).map_err(|_| "it is not a list of Helm repositories".to_owned())?;
+    let root = go::parse(text).map_err(|error| match error.line {
+        Some(line) => format!("it is not valid YAML, near line {line}"),
+        None => "it is not valid YAML".to_owned(),
+    })?;
     let Some(repositories) = root.member("repositories") else {
         return Ok(Vec::new());
     };
@@ -90,6 +93,6 @@ mod tests {
         assert!(read(b"repositories: []").unwrap().is_empty());
         assert!(read(b"").unwrap().is_empty());
         let why = read(b"password: secret: secret").unwrap_err();
-        assert!(!why.contains("secret"), "{why}");
+        assert!(why.contains("line 1") && !why.contains("secret"), "{why}");
     }
 }

@@ -88,12 +88,10 @@ pub(crate) struct Credentials {
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Config {
-    #[serde(default)]
-    auths: BTreeMap<String, Auth>,
-    #[serde(default)]
-    cred_helpers: BTreeMap<String, String>,
-    #[serde(default)]
-    creds_store: String,
+    // Go writes an unset map as `null`.
+    auths: Option<BTreeMap<String, Auth>>,
+    cred_helpers: Option<BTreeMap<String, String>>,
+    creds_store: Option<String>,
 }
 
 #[derive(Default, Deserialize)]
@@ -154,7 +152,7 @@ impl Credentials {
             )
         })?;
         let mut here = BTreeMap::new();
-        for (key, auth) in config.auths {
+        for (key, auth) in config.auths.unwrap_or_default() {
             let known = auth
                 .known()
                 .map_err(|why| format!("entry \"{}\": {why}", shown(&key)))?;
@@ -163,7 +161,7 @@ impl Credentials {
             }
         }
         // what a program keeps is fresher than what an old login left in the file
-        for (host, program) in config.cred_helpers {
+        for (host, program) in config.cred_helpers.unwrap_or_default() {
             let place = place(&host);
             let entry = Entry::Kept {
                 program: checked(program)?,
@@ -175,8 +173,8 @@ impl Credentials {
         for (place, known) in here {
             self.add(place, Entry::Here(known));
         }
-        if !config.creds_store.is_empty() {
-            self.stores.push(checked(config.creds_store)?);
+        if let Some(program) = config.creds_store.filter(|name| !name.is_empty()) {
+            self.stores.push(checked(program)?);
         }
         Ok(())
     }
@@ -367,6 +365,13 @@ mod tests {
                 Known::Unusable(why) => assert!(why.contains(word), "{why}"),
                 other => panic!("{account}: {other:?}"),
             }
+        }
+    }
+
+    #[tokio::test]
+    async fn empty_files_and_null_members_hold_no_credentials() {
+        for text in ["\n", r#"{"auths":null,"credHelpers":null}"#] {
+            assert_eq!(parse(text).of("a.example/x").await, Known::Nothing);
         }
     }
 
