@@ -46,6 +46,8 @@ pub(super) fn containerd_help() -> String {
 
 pub(super) fn talos_help() -> String {
     let steps = talos_steps(Path::new("DIR"), Version::default());
+    // Help is wrapped, and half of this command would delete mirrors without setting them.
+    let steps = steps.replace(" --patch", " \\\n    --patch");
     format!(
         "Writes three machine configuration patches that replace the mirrors of every registry \
          that has images in the store or bundle. {COMMON_HELP}\n\n{steps}\n\n{TALOS_EXAMPLE}"
