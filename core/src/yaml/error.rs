@@ -70,7 +70,7 @@ pub enum Problem {
         known: &'static [&'static str],
     },
     /// A setting without a value.
-    #[error("there is no value; write one ([] for an empty list), or remove the line")]
+    #[error("there is no value; write one, or remove the line to use the default")]
     EmptySetting,
     /// A scalar that must be quoted (or written differently) to mean one thing to all readers.
     #[error("unquoted, {raw} is {reading}; write {better}")]
