@@ -73,7 +73,7 @@ classified_types![
     kubepkg_core::trust::TrustError,
     kubepkg_core::trust::TrustFileError,
     kubepkg_core::yaml::YamlError,
-    kubepkg_images::Error,
+    kubepkg_helm::Error,
     kubepkg_images::lists::ListError,
     kubepkg_importer::ClaimError,
     kubepkg_importer::ImportError,
@@ -345,7 +345,7 @@ mod tests {
             "importer",
             "mirror",
             "node-config",
-            "images",
+            "images","helm",
         ] {
             let root = Path::new(env!("CARGO_MANIFEST_DIR"))
                 .join(folder)

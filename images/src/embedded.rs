@@ -1,11 +1,12 @@
 //! Documents within documents: configuration files in ConfigMaps and Secrets, values of Helm
 //! releases, templates of pods.
 
+use kubepkg_helm::documents::{split};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use kubepkg_core::yaml::{Node, Value};
 
-use crate::documents::split;
+use crate::documents;
 use crate::found::How;
 use crate::rules::member;
 use crate::walk::Walker;
@@ -26,7 +27,7 @@ pub(crate) fn text(walker: &mut Walker<'_>, text: &str, place: &str) {
     }
     walker.depth += 1;
     for document in split(text) {
-        match document.read("") {
+        match documents::parse(&document, "") {
             Ok(roots) if roots.iter().all(is_structured) => {
                 for root in &roots {
                     walker.embedded(root, place);

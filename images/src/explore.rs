@@ -6,13 +6,12 @@ use std::num::NonZero;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
+use kubepkg_helm::{Chart, Error, Extra};
 use kubepkg_core::Reference;
 use serde_json::Value as Json;
 
-use crate::chart::Chart;
-use crate::error::Error;
+use crate::template;
 use crate::found::{Findings, How, Place};
-use crate::helm::Extra;
 use crate::values::{Values, dotted, get, inclusions, setting};
 
 /// Renderings of one chart: some charts have a thousand switches, and each takes Helm a tenth
@@ -103,7 +102,7 @@ const ASKS: &[&str] = &["APIVersions.Has \"", "APIVersions.Has (\""];
 /// The APIs that the templates ask for by name.
 fn apis(chart: &Chart) -> Vec<String> {
     let mut found = Vec::new();
-    for (_, text) in chart.templates() {
+    for (_, text) in template::all_templates(chart) {
         for asks in ASKS {
             let names = text
                 .split(asks)
@@ -125,7 +124,7 @@ const COMPARES: &[&str] = &["eq .Values.", "eq $.Values.", "eq .root.Values."];
 /// `path=word` for each word that the templates of `chart`, whose values stand at `at`, compare
 /// a value with, where the value is another one now.
 fn compared(chart: &Chart, values: &Values, at: &[String], found: &mut Vec<String>) {
-    for (_, text) in chart.own_templates() {
+    for (_, text) in template::own_templates(chart) {
         for compares in COMPARES {
             for rest in text.split(compares).skip(1) {
                 let Some((path, word)) = comparison(rest) else {
@@ -200,7 +199,7 @@ pub fn explore(
     for (at, outcome) in outcomes {
         match outcome {
             Ok(findings) => explored.add(&tried[at], findings, &known),
-            Err(error) => explored.failed.push((tried[at].clone(), error.words())),
+            Err(error) => explored.failed.push((tried[at].clone(), error.reason())),
         }
     }
     explored
@@ -250,7 +249,7 @@ mod tests {
             ),
             ("charts/db/values.yaml", "inner: {enabled: false}\n"),
         ];
-        let chart = Chart::for_tests(&files).unwrap();
+        let chart = Chart::from_files("web", files).unwrap();
         let values = Values::of(&chart, &Json::Null);
         let flags: Vec<String> = settings(&chart, &values, &[])
             .iter()

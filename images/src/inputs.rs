@@ -6,12 +6,11 @@ use std::collections::BTreeSet;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+use kubepkg_helm::{Chart, Error};
 use kubepkg_core::location::redacted;
 use serde::Serialize;
 use walkdir::WalkDir;
 
-use crate::chart::Chart;
-use crate::error::Error;
 
 /// Bytes of one file of manifests: the largest releases have 8 MiB.
 pub const MAX_MANIFESTS: u64 = 64 * 1024 * 1024;

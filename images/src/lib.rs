@@ -6,20 +6,21 @@
 //! image (a sentence, a URL, a path) is told apart by [`plausible`]. A document that cannot be
 //! read is reported, never passed over.
 //!
-//! A [`Chart`] is rendered by the real Helm ([`helm`]) from a private copy, without network and
+//! A [`Chart`] is rendered by the real Helm ([`kubepkg_helm`]) from a private copy, without network and
 //! within bounds of time, memory and output.
 //!
 //! Nothing here talks to a registry.
 
 mod annotations;
+#[deprecated(note = "moved to `kubepkg_helm`")]
 pub mod chart;
 mod crd;
 mod documents;
 mod embedded;
 mod environment;
-mod error;
 pub mod explore;
 mod found;
+#[deprecated(note = "moved to `kubepkg_helm`")]
 pub mod helm;
 pub mod inputs;
 pub mod lists;
@@ -36,9 +37,8 @@ mod walk;
 mod words;
 
 pub use annotations::annotations;
-pub use chart::Chart;
 pub use documents::Unread;
-pub use error::Error;
+pub use kubepkg_helm::{Chart, Error};
 pub use found::{Findings, How, Place, Sighting};
 pub use inputs::Inputs;
 pub use possible::{Possible, literals, possible};

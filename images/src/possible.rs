@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use kubepkg_helm::{Chart};
 use kubepkg_core::Reference;
 use kubepkg_core::yaml::{Node, Value};
 
-use crate::chart::Chart;
+use crate::template;
 use crate::found::{How, Place};
 use crate::plausible::{Expect, Verdict, judge};
 use crate::rules::Rules;
@@ -73,7 +74,7 @@ pub fn possible(values: &Values, found: &BTreeSet<Reference>, rules: &Rules) -> 
 /// `found`. What switches them on is written in the language of templates.
 pub fn literals(chart: &Chart, found: &BTreeSet<Reference>, rules: &Rules) -> Vec<Possible> {
     let mut literals: Vec<Possible> = Vec::new();
-    for (source, text) in chart.templates() {
+    for (source, text) in template::all_templates(chart) {
         if source.ends_with(".txt") {
             continue;
         }
@@ -234,7 +235,7 @@ mod tests {
     fn told(values: &str, found: &[&str]) -> Vec<String> {
         let metadata = "apiVersion: v2\nname: web\nversion: 1.0.0\nappVersion: v9.1\n";
         let files = [("Chart.yaml", metadata), ("values.yaml", values)];
-        let chart = Chart::for_tests(&files).unwrap();
+        let chart = Chart::from_files("web", files).unwrap();
         let values = Values::of(&chart, &serde_json::Value::Null);
         let found = found.iter().map(|text| text.parse().unwrap()).collect();
         possible(&values, &found, &Rules::built_in())
@@ -323,7 +324,7 @@ image: quay.io/a/example:1
             ("templates/a.yaml", template),
             ("templates/NOTES.txt", "image: quay.io/a/notes:1"),
         ];
-        let chart = Chart::for_tests(&files).unwrap();
+        let chart = Chart::from_files("web", files).unwrap();
         let found = ["docker.io/library/ubuntu:latest".parse().unwrap()].into();
         let told: Vec<String> = literals(&chart, &found, &Rules::built_in())
             .into_iter()

@@ -225,7 +225,7 @@ mod tests {
     use super::*;
     use crate::explore::Brought;
     use crate::found::Sighting;
-    use crate::helm::Extra;
+    use kubepkg_helm::Extra;
 
     fn image(text: &str) -> Reference {
         text.parse().unwrap()

@@ -2,15 +2,13 @@
 
 use std::path::Path;
 
+use kubepkg_helm::{Chart, Error, Helm, Options, Rendered, Renderer};
 use kubepkg_core::Reference;
 use serde_json::Value as Json;
 
 use crate::annotations::annotations;
-use crate::chart::Chart;
-use crate::error::Error;
 use crate::explore::{explore, settings};
 use crate::found::{Findings, How};
-use crate::helm::{Helm, Options, Rendered, Renderer};
 use crate::inputs::Inputs;
 use crate::possible::{Possible, literals, possible};
 use crate::report::{Failed, Report};
@@ -57,7 +55,7 @@ impl Search<'_> {
                 }
                 report.failed.push(Failed {
                     chart: chart.origin.clone(),
-                    why: error.words(),
+                    why: error.reason(),
                 });
                 report.add_possible(&chart.origin, self.possible(chart, &Json::Null, &[]), None);
                 errors.push(error);

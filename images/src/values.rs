@@ -3,13 +3,13 @@
 
 use std::collections::BTreeSet;
 
+use kubepkg_helm::documents::{LIMITS};
+use kubepkg_helm::{Chart};
 use kubepkg_core::chart::Dependency;
 use kubepkg_core::yaml::go;
 use serde_json::Value as Json;
 
-use crate::chart::Chart;
-use crate::documents::LIMITS;
-use crate::template::tested_values;
+use crate::template::{self, tested_values};
 
 /// All values, and what the charts in them say.
 #[derive(Clone, Debug)]
@@ -145,7 +145,7 @@ const SWITCHES: &[&str] = &["enabled", "enable", "create", "install", "deploy", 
 /// The switches that the templates of `chart` and its sub-charts test. Its values are at `at`.
 fn tested_switches(chart: &Chart, at: &[String]) -> BTreeSet<Vec<String>> {
     let mut switches = BTreeSet::new();
-    for (_, text) in chart.own_templates() {
+    for (_, text) in template::own_templates(chart) {
         for path in tested_values(&text) {
             if path.last().is_some_and(|name| SWITCHES.contains(name)) {
                 switches.insert(
@@ -222,7 +222,7 @@ fn defaults(chart: &Chart, at: &[String], parts: &mut Vec<Included>) -> Json {
 pub(crate) fn inclusions(chart: &Chart) -> Vec<(String, Option<&Dependency>, &Chart)> {
     let mut found = Vec::new();
     for dependency in &chart.metadata.dependencies {
-        if let Some(included) = chart.included(dependency) {
+        if let Some(included) = chart.subchart(dependency) {
             let name = match dependency.alias.as_str() {
                 "" => dependency.name.clone(),
                 alias => alias.to_owned(),
@@ -346,7 +346,7 @@ pub(crate) mod tests {
 
     #[test]
     fn a_switch_that_only_templates_name_is_offered_and_explored() {
-        let chart = Chart::for_tests(&[
+        let chart = Chart::from_files("web", [
             ("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n"),
             ("values.yaml", "reloader: {enabled: true, image: 'a/b:1'}"),
             (

@@ -2,10 +2,11 @@
 
 use std::collections::HashSet;
 
+use kubepkg_helm::documents::{Document, split};
 use kubepkg_core::error::shown;
 use kubepkg_core::yaml::{Node, Value};
 
-use crate::documents::{Document, Unread, split};
+use crate::documents::{self, Unread};
 use crate::found::{Findings, How, Place, Sighting};
 use crate::plausible::{Expect, Verdict, judge};
 use crate::rules::{Rules, element, member};
@@ -26,7 +27,7 @@ pub fn walk(source: &str, text: &str, rules: &Rules) -> Findings {
     let mut findings = Findings::default();
     for document in split(text) {
         let mut walker = Walker::new(source, &document, rules);
-        match document.read(source) {
+        match documents::parse(&document, source) {
             Ok(roots) => roots.iter().for_each(|root| walker.document(root, "")),
             Err(unread) => {
                 walker.findings.unread.push(unread);

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
 use kubepkg_core::text;
-use kubepkg_images::helm::{Helm, Options};
+use kubepkg_helm::{Helm, Options};
 use kubepkg_images::inputs::read_text;
 use kubepkg_images::{Error, Inputs, Report, Rules, Search};
 

@@ -14,7 +14,7 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("kubepkg-importer", &["kubepkg-core", "kubepkg-remote"]),
     ("kubepkg-mirror", &["kubepkg-core"]),
     ("kubepkg-node-config", &["kubepkg-core"]),
-    ("kubepkg-images", &["kubepkg-core"]),
+    ("kubepkg-helm", &["kubepkg-core"]),("kubepkg-images", &["kubepkg-core", "kubepkg-helm"]),
     (
         "kubepkg",
         &[
@@ -25,6 +25,7 @@ const ARROWS: &[(&str, &[&str])] = &[
             "kubepkg-mirror",
             "kubepkg-node-config",
             "kubepkg-images",
+"kubepkg-helm",
         ],
     ),
     // not published
@@ -210,7 +211,7 @@ fn libraries_read_no_environment() {
         "importer",
         "mirror",
         "node-config",
-        "images",
+        "images","helm",
     ] {
         for word in ["env::var", "env::home_dir", "env::args"] {
             let found = strays(&format!("{folder}/src"), word, "none");

@@ -2,11 +2,12 @@
 
 use std::path::{Component, Path, PathBuf};
 
+use kubepkg_helm::documents::{split};
+use kubepkg_helm::{Error};
 use kubepkg_core::yaml::{Node, Value};
 
 use super::{Outside, Wanted};
-use crate::documents::split;
-use crate::error::Error;
+use crate::documents;
 use crate::walk::child;
 
 /// What a recipe is made of.
@@ -31,7 +32,7 @@ fn text<'n>(node: &'n Node<'_>, name: &str) -> Option<&'n str> {
 fn of_kind(source: &str, given: &str, kind: &str) -> Vec<Node<'static>> {
     split(given)
         .iter()
-        .filter_map(|document| document.read(source).ok())
+        .filter_map(|document| documents::parse(&document, source).ok())
         .flatten()
         .filter(|root| text(root, "kind") == Some(kind))
         .collect()

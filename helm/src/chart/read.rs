@@ -1,8 +1,8 @@
-//! The files of a chart, from a folder or an archive, with bounds on everything.
+//! Reads the files of a chart, with limits on their size and number.
 
 use std::collections::BTreeMap;
 use std::io::{self, Read};
-use std::path::{Component, Path, PathBuf};
+use std::path::{Component, Path};
 
 use flate2::read::MultiGzDecoder;
 use kubepkg_core::chart::{ChartError, MAX_ARCHIVE};
@@ -13,16 +13,16 @@ use crate::error::Error;
 /// Bytes of all files of a chart: Helm's own limit.
 pub const MAX_TREE: u64 = 100 * 1024 * 1024;
 
-/// Bytes of one file of a chart, of the archives in it too.
+/// Maximum bytes of one file, including nested archives.
 pub const MAX_FILE: u64 = 32 * 1024 * 1024;
 
-/// Files of a chart: large ones with all that they include have some 1 000.
+/// Maximum number of files. Large charts have about 1,000 with their subcharts.
 pub const MAX_FILES: usize = 20_000;
 
 /// Files by their path below the chart, with `/` between elements.
 type Files = BTreeMap<String, Vec<u8>>;
 
-/// Collects files and counts what they weigh.
+/// Collects files and enforces the limits.
 struct Collector<'a> {
     origin: &'a str,
     files: Files,
@@ -45,6 +45,12 @@ impl<'a> Collector<'a> {
         }
     }
 
+fn check_path(&self, path: &Path) -> Result<String, Error> {
+relative_path(path).ok_or_else(|| {
+let why = "this path leads out of the chart".to_owned();
+self.refuse(&path.display().to_string(), why)
+})}
+
     fn add(&mut self, path: String, from: &mut dyn Read) -> Result<(), Error> {
         let mut content = Vec::new();
         let read = from.take(MAX_FILE + 1).read_to_end(&mut content);
@@ -63,8 +69,8 @@ impl<'a> Collector<'a> {
     }
 }
 
-/// `path` as a path below the chart; `None` where it leads out.
-fn inner(path: &Path) -> Option<String> {
+/// Normalizes `path`. Returns `None` if it leaves the chart or is not UTF-8.
+fn relative_path(path: &Path) -> Option<String> {
     let mut parts = Vec::new();
     for part in path.components() {
         match part {
@@ -103,8 +109,8 @@ pub(super) fn folder(root: &Path) -> Result<Files, Error> {
         if !entry.file_type().is_file() {
             continue;
         }
-        // what is no text is nothing Helm would take either
-        let Some(path) = inner(below) else {
+        // Helm cannot use a name that is not UTF-8 either.
+        let Some(path) = relative_path(below) else {
             continue;
         };
         let mut file =
@@ -112,6 +118,13 @@ pub(super) fn folder(root: &Path) -> Result<Files, Error> {
         found.add(path, &mut file)?;
     }
     Ok(found.files)
+}
+
+/// Checks the paths and sizes of files that are already in memory.
+pub(super) fn in_memory(origin: &str, files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>)>) -> Result<Files, Error> {
+let mut found = Collector::new(origin);
+for (path, content) in files { found.add(found.check_path(path.as_ref())?, &mut content.as_ref())?; }
+Ok(found.files)
 }
 
 /// The files of an archive on disk.
@@ -123,7 +136,7 @@ pub(super) fn archive_file(path: &Path) -> Result<Files, Error> {
     archive(&path.display().to_string(), &bytes)
 }
 
-/// The files of an archive, below the one folder that they lie in.
+/// Reads the files in the top-level folder of an archive.
 pub(super) fn archive(origin: &str, bytes: &[u8]) -> Result<Files, Error> {
     let refuse = |source| Error::Chart {
         chart: origin.to_owned(),
@@ -134,7 +147,7 @@ pub(super) fn archive(origin: &str, bytes: &[u8]) -> Result<Files, Error> {
     }
     let unreadable = |error: io::Error| refuse(ChartError::Archive(error.to_string()));
     let mut found = Collector::new(origin);
-    // Twice the limit: what is passed over counts too, and headers.
+    // Twice the limit, because headers and skipped entries count too.
     let plain = MultiGzDecoder::new(bytes).take(2 * MAX_TREE);
     let mut tar = tar::Archive::new(plain);
     for entry in tar.entries().map_err(unreadable)? {
@@ -142,12 +155,8 @@ pub(super) fn archive(origin: &str, bytes: &[u8]) -> Result<Files, Error> {
         if !entry.header().entry_type().is_file() {
             continue;
         }
-        let path: PathBuf = entry.path().map_err(unreadable)?.into_owned();
-        let Some(path) = inner(&path) else {
-            let why = "this path leads out of the chart".to_owned();
-            return Err(found.refuse(&path.display().to_string(), why));
-        };
-        // beside the folder of the chart lies nothing of it
+let path = found.check_path(&entry.path().map_err(unreadable)?)?;
+        // Top-level files are not part of the chart.
         if let Some((_, below)) = path.split_once('/') {
             found.add(below.to_owned(), &mut entry)?;
         }
@@ -165,7 +174,7 @@ mod tests {
         let mut builder = tar::Builder::new(Vec::new());
         for (path, content) in files {
             let mut header = tar::Header::new_ustar();
-            // raw: the library refuses to write the paths that are tried here
+            // Written directly, because the tar crate refuses these paths.
             header.as_mut_bytes()[..path.len()].copy_from_slice(path.as_bytes());
             header.set_size(content.len() as u64);
             header.set_mode(0o644);
@@ -194,10 +203,11 @@ mod tests {
     }
 
     #[test]
-    fn an_archive_that_leads_out_or_weighs_too_much_is_refused() {
+    fn escaping_paths_and_oversized_files_are_refused() {
         for path in ["web/../../x", "/etc/x"] {
             let error = archive("x.tgz", &tgz(&[(path, b"")])).unwrap_err();
             assert!(error.to_string().contains("leads out"), "{path}: {error}");
+assert!(in_memory("web", [(path, "")]).is_err(), "{path}");
         }
         let large = vec![0; usize::try_from(MAX_FILE).unwrap() + 1];
         let error = archive("x.tgz", &tgz(&[("web/zeros", &large)])).unwrap_err();

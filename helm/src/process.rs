@@ -1,9 +1,11 @@
-//! Running Helm with bounds: time, memory, what it writes.
+//! Runs Helm with limits on time, memory and output.
 
 use std::io::{self, Read};
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::{Duration, Instant};
+
+use kubepkg_core::error::shown;
 
 /// Seconds that one call may take. The largest charts take two; a loop in a template never ends.
 pub const MAX_SECONDS: u64 = 60;
@@ -14,20 +16,20 @@ pub const MAX_RENDERED: usize = 128 * 1024 * 1024;
 /// Bytes of address space of the process. Helm takes 1.5 GiB of it and uses a tenth.
 pub const MAX_MEMORY: u64 = 3 * 1024 * 1024 * 1024;
 
-/// Bytes of an error that are looked at.
+/// Bytes of stderr that are kept.
 const MAX_MESSAGE: usize = 64 * 1024;
 
-/// How a call ended.
+/// The status and output of a finished process.
 #[derive(Debug)]
-pub(super) struct Ended {
-    pub(super) status: ExitStatus,
-    pub(super) stdout: String,
-    pub(super) stderr: String,
+pub(crate) struct Output {
+    pub(crate) status: ExitStatus,
+    pub(crate) stdout: String,
+    pub(crate) stderr: String,
 }
 
-/// Why a call did not end by itself.
+/// Why a process did not finish.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum Stopped {
+pub(crate) enum RunError {
     #[error("it did not end within {MAX_SECONDS} s")]
     TooLong,
     #[error("it wrote more than {MAX_RENDERED} bytes")]
@@ -36,7 +38,7 @@ pub(super) enum Stopped {
     Io(#[from] io::Error),
 }
 
-/// Reads to the end, or to `limit`; whether there was more.
+/// Reads at most `limit` bytes. Also returns whether there were more.
 fn read(mut from: impl Read, limit: usize) -> io::Result<(Vec<u8>, bool)> {
     let mut bytes = Vec::new();
     from.by_ref().take(limit as u64).read_to_end(&mut bytes)?;
@@ -45,30 +47,30 @@ fn read(mut from: impl Read, limit: usize) -> io::Result<(Vec<u8>, bool)> {
 }
 
 /// Runs `command` to its end.
-pub(super) fn run(command: Command) -> Result<Ended, Stopped> {
+pub(crate) fn run(command: Command) -> Result<Output, RunError> {
     run_within(command, Duration::from_secs(MAX_SECONDS), MAX_RENDERED)
 }
 
-fn run_within(mut command: Command, time: Duration, bytes: usize) -> Result<Ended, Stopped> {
+fn run_within(mut command: Command, time: Duration, bytes: usize) -> Result<Output, RunError> {
     command
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
     let mut child = command.spawn()?;
-    bound_memory(&child);
+    limit_memory(&child);
     let (sender, receiver) = channel();
     let (Some(out), Some(err)) = (child.stdout.take(), child.stderr.take()) else {
         return Err(io::Error::other("it has no output").into());
     };
     let to_err = sender.clone();
     std::thread::spawn(move || {
-        // who waits has gone away when this fails
+        // Sending fails only if the caller has stopped waiting.
         let _ = sender.send((true, read(out, bytes)));
     });
     std::thread::spawn(move || {
         let mut err = err;
         let _ = to_err.send((false, read(&mut err, MAX_MESSAGE)));
-        // a program that cannot write its words any more would end before its work is done
+        // Drain the rest: a closed pipe would kill the process.
         let _ = io::copy(&mut err, &mut io::sink());
     });
     let deadline = Instant::now() + time;
@@ -76,17 +78,17 @@ fn run_within(mut command: Command, time: Duration, bytes: usize) -> Result<Ende
     for _ in 0..2 {
         let left = deadline.saturating_duration_since(Instant::now());
         match receiver.recv_timeout(left) {
-            Ok((true, Ok((_, true)))) => return Err(stop(child, Stopped::TooMuch)),
+            Ok((true, Ok((_, true)))) => return Err(stop(child, RunError::TooMuch)),
             Ok((true, Ok((text, false)))) => stdout = text,
-            // of a flood of words the first ones do
+            // Truncated stderr is not an error.
             Ok((false, Ok((text, _)))) => stderr = text,
             Ok((_, Err(error))) => return Err(stop(child, error.into())),
             Err(RecvTimeoutError::Timeout | RecvTimeoutError::Disconnected) => {
-                return Err(stop(child, Stopped::TooLong));
+                return Err(stop(child, RunError::TooLong));
             }
         }
     }
-    Ok(Ended {
+    Ok(Output {
         status: child.wait()?,
         stdout: text(stdout),
         stderr: text(stderr),
@@ -98,8 +100,8 @@ fn text(bytes: Vec<u8>) -> String {
         .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned())
 }
 
-fn stop(mut child: Child, why: Stopped) -> Stopped {
-    // it has ended already when this fails
+fn stop(mut child: Child, why: RunError) -> RunError {
+    // This fails only if the process has already exited.
     let _ = child.kill();
     let _ = child.wait();
     why
@@ -107,7 +109,7 @@ fn stop(mut child: Child, why: Stopped) -> Stopped {
 
 /// A template can ask for any amount of memory.
 #[cfg(target_os = "linux")]
-fn bound_memory(child: &Child) {
+fn limit_memory(child: &Child) {
     use rustix::process::{Pid, Resource, Rlimit, prlimit};
     let limit = Rlimit {
         current: Some(MAX_MEMORY),
@@ -115,19 +117,33 @@ fn bound_memory(child: &Child) {
     };
     let pid = i32::try_from(child.id()).ok().and_then(Pid::from_raw);
     if pid.is_some() {
-        // where this is not allowed, time and output are bounded all the same
+        // If the system forbids this, the time and output limits still apply.
         let _ = prlimit(pid, Resource::As, limit);
     }
 }
 
 #[cfg(not(target_os = "linux"))]
-fn bound_memory(_: &Child) {}
+fn limit_memory(_: &Child) {}
+
+/// Extracts Helm's error message from `stderr` as one line.
+pub(crate) fn message(stderr: &str) -> String {
+    let text = match stderr.find("Error: ") {
+        Some(at) => &stderr[at + "Error: ".len()..],
+        None => stderr,
+    };
+    let text = text.split("Use --debug flag").next().unwrap_or(text).trim();
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    match text.as_str() {
+        "" => "Helm says nothing".to_owned(),
+        text => shown(text),
+    }
+}
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn shell(script: &str, time: Duration, bytes: usize) -> Result<Ended, Stopped> {
+    fn shell(script: &str, time: Duration, bytes: usize) -> Result<Output, RunError> {
         let mut command = Command::new("/bin/sh");
         command.args(["-c", script]);
         run_within(command, time, bytes)
@@ -136,29 +152,39 @@ mod tests {
     const LONG: Duration = Duration::from_secs(60);
 
     #[test]
-    fn both_outputs_and_the_status_are_kept() {
-        let ended = shell("echo out; echo err >&2; exit 3", LONG, 100).unwrap();
-        assert_eq!(ended.status.code(), Some(3));
+    fn error_messages_are_one_line() {
+        let text = "level=WARN msg=x\nError: execution error at (a/b.yaml:1:2): needs a\npassword\n\nUse --debug flag to render out invalid YAML\n";
         assert_eq!(
-            (ended.stdout.as_str(), ended.stderr.as_str()),
+            message(text),
+            "execution error at (a/b.yaml:1:2): needs a password"
+        );
+        assert_eq!(message(""), "Helm says nothing");
+    }
+
+    #[test]
+    fn both_outputs_and_the_status_are_kept() {
+        let output = shell("echo out; echo err >&2; exit 3", LONG, 100).unwrap();
+        assert_eq!(output.status.code(), Some(3));
+        assert_eq!(
+            (output.stdout.as_str(), output.stderr.as_str()),
             ("out\n", "err\n")
         );
     }
 
     #[test]
-    fn what_never_ends_is_ended() {
-        let stopped = shell(
+    fn the_time_limit_kills_the_process() {
+        let failure = shell(
             "exec cat /dev/zero >/dev/null",
             Duration::from_millis(100),
             100,
         );
-        assert!(matches!(stopped, Err(Stopped::TooLong)));
+        assert!(matches!(failure, Err(RunError::TooLong)));
     }
 
     #[test]
-    fn a_flood_is_ended() {
-        let stopped = shell("exec cat /dev/zero", LONG, 1000);
-        assert!(matches!(stopped, Err(Stopped::TooMuch)));
+    fn the_output_limit_kills_the_process() {
+        let failure = shell("exec cat /dev/zero", LONG, 1000);
+        assert!(matches!(failure, Err(RunError::TooMuch)));
         let exact = shell("printf 1234", LONG, 4).unwrap();
         assert_eq!(exact.stdout, "1234");
         let words = shell("exec head -c 1000000 /dev/zero >&2", LONG, 10).unwrap();

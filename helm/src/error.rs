@@ -1,4 +1,4 @@
-//! What can go wrong.
+//! Errors from reading and rendering charts.
 
 use std::io;
 use std::path::PathBuf;
@@ -7,16 +7,16 @@ use kubepkg_core::chart::ChartError;
 use kubepkg_core::error::{Classify, Kind};
 use kubepkg_core::yaml::YamlError;
 
-use crate::helm::OLDEST;
+use crate::binary::MIN_VERSION;
 
-/// Why images could not be found.
+/// Why a chart or manifest could not be read or rendered.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {
-    /// There is no Helm.
+    /// No Helm binary was found.
     #[error("Helm is needed to render charts, and there is none: looked for {}", all(.looked))]
     NoHelm {
-        /// The places where it was looked for.
+        /// The paths that were tried.
         looked: Vec<PathBuf>,
     },
     /// This Helm cannot be used.
@@ -32,18 +32,18 @@ pub enum Error {
     Render {
         /// The chart.
         chart: String,
-        /// Helm's words.
+        /// Helm's message.
         message: String,
     },
     /// Helm cannot parse one of the given values files.
     #[error("the values file is not valid: {message}")]
     Values {
-        /// Its position in [`Options::values`](crate::helm::Options::values).
+        /// Its position in [`Options::values`](crate::Options::values).
         index: usize,
         /// Helm's message.
         message: String,
     },
-    /// Helm took longer than it may.
+    /// Helm exceeded the time limit.
     #[error("Helm did not end within {seconds} s: {chart}")]
     TooLong {
         /// The chart.
@@ -51,7 +51,7 @@ pub enum Error {
         /// The limit.
         seconds: u64,
     },
-    /// Helm wrote more than it may.
+    /// Helm exceeded the output limit.
     #[error("the chart renders to more than {bytes} bytes: {chart}")]
     TooMuch {
         /// The chart.
@@ -59,7 +59,7 @@ pub enum Error {
         /// The limit.
         bytes: usize,
     },
-    /// Charts that this one includes are not in it.
+    /// Dependencies are missing from `charts/`.
     #[error("charts it includes are not in its charts/ folder: {}: {chart}", .names.join(", "))]
     Dependencies {
         /// The chart.
@@ -67,7 +67,7 @@ pub enum Error {
         /// Name and version of each.
         names: Vec<String>,
     },
-    /// It is no chart.
+    /// The archive or its metadata is invalid.
     #[error("{source}: {chart}")]
     Chart {
         /// The folder or archive.
@@ -75,7 +75,7 @@ pub enum Error {
         /// What is wrong.
         source: ChartError,
     },
-    /// A file of a chart is not what it should be.
+    /// A file is invalid or too large.
     #[error("{why}: {file}")]
     File {
         /// The file.
@@ -83,7 +83,7 @@ pub enum Error {
         /// What is wrong.
         why: String,
     },
-    /// YAML that is not what it should be.
+    /// A file contains invalid YAML.
     #[error("{source}: {file}")]
     Yaml {
         /// The file.
@@ -98,7 +98,7 @@ pub enum Error {
         action: &'static str,
         /// The file or folder.
         path: PathBuf,
-        /// The system's answer.
+        /// The cause.
         source: io::Error,
     },
 }
@@ -114,8 +114,8 @@ fn all(paths: &[PathBuf]) -> String {
 }
 
 impl Error {
-    /// What is wrong, without the chart it is about.
-    pub(crate) fn words(&self) -> String {
+    /// Returns the message without the chart's name.
+    pub fn reason(&self) -> String {
         let text = self.to_string();
         match self.place() {
             Some(place) => text
@@ -125,7 +125,8 @@ impl Error {
         }
     }
 
-    pub(crate) fn io(
+    /// Returns a function for `map_err` that adds the action and the path.
+    pub fn io(
         action: &'static str,
         path: impl Into<PathBuf>,
     ) -> impl FnOnce(io::Error) -> Error {
@@ -165,7 +166,7 @@ impl Classify for Error {
     fn hint(&self) -> Option<String> {
         Some(match self {
             Error::NoHelm { .. } | Error::Helm { .. } => format!(
-                "install Helm {OLDEST} or newer (https://helm.sh/docs/intro/install) so that it is \
+                "install Helm {MIN_VERSION} or newer (https://helm.sh/docs/intro/install) so that it is \
                  on PATH, or name it: --helm /path/to/helm"
             ),
             Error::Render { .. } => "give it the values it needs with --set KEY=VALUE or --values \

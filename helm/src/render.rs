@@ -3,32 +3,31 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use kubepkg_core::error::shown;
 use serde_json::Value as Json;
 
-use super::Helm;
-use super::process::{self, Ended, MAX_RENDERED, MAX_SECONDS, Stopped};
+use crate::binary::Helm;
+use crate::process::{message, self, Output, MAX_RENDERED, MAX_SECONDS, RunError};
 use crate::chart::Chart;
 use crate::documents;
 use crate::error::Error;
 
-/// A template that is added to the copy of the chart: the values as Helm sees them, conditions,
-/// tags and imported values applied.
+/// An added template that prints the effective values, after Helm has applied conditions, tags and
+/// imports.
 const VALUES_TEMPLATE: &str = "templates/kubepkg-zz-values.yaml";
 const VALUES_TEXT: &str = "{\"kind\": \"KubepkgValues\", \"values\": {{ .Values | toJson }}}\n";
 
-/// What a chart is rendered with.
+/// Options of `helm template`.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
     /// The content of values files, later ones win.
     pub values: Vec<Vec<u8>>,
-    /// `key=value`, as Helm takes them.
+    /// Arguments of `--set`.
     pub set: Vec<String>,
-    /// `key=value` that are text.
+    /// Arguments of `--set-string`.
     pub set_string: Vec<String>,
     /// Version of Kubernetes.
     pub kube_version: Option<String>,
-    /// APIs the cluster is taken to have.
+    /// API versions that the cluster is assumed to serve.
     pub api_versions: Vec<String>,
     /// Namespace.
     pub namespace: Option<String>,
@@ -36,17 +35,17 @@ pub struct Options {
     pub release_name: Option<String>,
 }
 
-/// One thing that is different from the [`Options`].
+/// An addition to the [`Options`] for a single rendering.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Extra {
     /// A value: `key=value`.
     Set(String),
-    /// An API the cluster has besides.
+    /// An additional API version.
     ApiVersion(String),
 }
 
 impl Extra {
-    /// As it is given to the command.
+    /// Returns the equivalent kubepkg flag.
     pub fn flag(&self) -> String {
         match self {
             Extra::Set(pair) => format!("--set {pair}"),
@@ -58,16 +57,15 @@ impl Extra {
 /// A rendered chart.
 #[derive(Clone, Debug)]
 pub struct Rendered {
-    /// All documents: hooks, tests and definitions, too.
+    /// All documents, including hooks, tests and CRDs.
     pub text: String,
-    /// The values it was rendered with, those of charts that are switched on included; null
-    /// where Helm did not come that far.
+    /// The effective values, including those of enabled subcharts. Null if Helm failed earlier.
     pub values: Json,
-    /// What Helm said, where it wrote documents that are no YAML.
+    /// Helm's error message, if some documents are invalid YAML.
     pub complaint: Option<String>,
 }
 
-/// A chart that lies ready for Helm.
+/// Renders a private copy of a chart, any number of times.
 #[derive(Debug)]
 pub struct Renderer<'a> {
     helm: &'a Helm,
@@ -78,14 +76,14 @@ pub struct Renderer<'a> {
     values: Vec<PathBuf>,
 }
 
-/// What a release is called that nobody named.
+/// The default release name.
 const RELEASE: &str = "release-name";
 
 impl<'a> Renderer<'a> {
     /// Writes a copy of `chart` and the values into `scratch`, an empty folder.
     ///
     /// # Errors
-    /// A chart it includes is missing, or something cannot be written.
+    /// A dependency is missing, or a file cannot be written.
     pub fn new(
         helm: &'a Helm,
         chart: &'a Chart,
@@ -126,42 +124,42 @@ impl<'a> Renderer<'a> {
         })
     }
 
-    /// The chart, rendered, with what `extra` changes.
+    /// Renders the chart with `extra` added to the options.
     ///
     /// # Errors
     /// It does not render with these values, or not within [`MAX_SECONDS`] and
     /// [`MAX_RENDERED`].
     pub fn render(&self, extra: &[Extra]) -> Result<Rendered, Error> {
-        let ended = self.run(self.command(extra))?;
-        if ended.status.success() {
-            return Ok(rendered(ended.stdout, None));
+        let output = self.run(self.command(extra))?;
+        if output.status.success() {
+            return Ok(rendered(output.stdout, None));
         }
         for (index, path) in self.values.iter().enumerate() {
-            if let Some((_, cause)) = ended.stderr.split_once(&format!("{}: ", path.display())) {
+            if let Some((_, cause)) = output.stderr.split_once(&format!("{}: ", path.display())) {
                 return Err(Error::Values {
                     index,
                     message: message(cause),
                 });
             }
         }
-        // One bad document hides all others, unless Helm is asked for them.
-        if ended.stderr.contains("YAML parse error") {
+        // After one invalid document, Helm prints the others only with --debug.
+        if output.stderr.contains("YAML parse error") {
             let mut command = self.command(extra);
             command.arg("--debug");
             let again = self.run(command)?;
             if !again.stdout.trim().is_empty() {
-                return Ok(rendered(again.stdout, Some(message(&ended.stderr))));
+                return Ok(rendered(again.stdout, Some(message(&output.stderr))));
             }
         }
         Err(Error::Render {
             chart: self.chart.origin.clone(),
-            message: self.without_paths(&message(&ended.stderr)),
+            message: self.without_paths(&message(&output.stderr)),
         })
     }
 
-    /// Whether the schema of its values is left out of account, and why that is said.
+    /// Whether validation is skipped because the values schema has external references.
     pub fn skips_schema(&self) -> bool {
-        self.chart.schema_leads_out()
+        self.chart.has_external_schema()
     }
 
     fn command(&self, extra: &[Extra]) -> Command {
@@ -200,22 +198,22 @@ impl<'a> Renderer<'a> {
         command
     }
 
-    fn run(&self, command: Command) -> Result<Ended, Error> {
+    fn run(&self, command: Command) -> Result<Output, Error> {
         let chart = || self.chart.origin.clone();
-        process::run(command).map_err(|stopped| match stopped {
-            Stopped::TooLong => Error::TooLong {
+        process::run(command).map_err(|failure| match failure {
+            RunError::TooLong => Error::TooLong {
                 chart: chart(),
                 seconds: MAX_SECONDS,
             },
-            Stopped::TooMuch => Error::TooMuch {
+            RunError::TooMuch => Error::TooMuch {
                 chart: chart(),
                 bytes: MAX_RENDERED,
             },
-            Stopped::Io(error) => Error::io("run", self.helm.program())(error),
+            RunError::Io(error) => Error::io("run", self.helm.program())(error),
         })
     }
 
-    /// Helm's words without the private folder that the user knows nothing of.
+    /// Removes the path of the private copy from a message.
     fn without_paths(&self, text: &str) -> String {
         let folder = format!("{}/", self.folder.display());
         text.replace(&folder, "")
@@ -230,21 +228,7 @@ fn write(path: &Path, content: &[u8]) -> Result<(), Error> {
     std::fs::write(path, content).map_err(Error::io("write", path))
 }
 
-/// What Helm says is wrong, without what it says around it.
-pub(super) fn message(stderr: &str) -> String {
-    let text = match stderr.find("Error: ") {
-        Some(at) => &stderr[at + "Error: ".len()..],
-        None => stderr,
-    };
-    let text = text.split("Use --debug flag").next().unwrap_or(text).trim();
-    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    match text.as_str() {
-        "" => "Helm says nothing".to_owned(),
-        text => shown(text),
-    }
-}
-
-/// Takes the values out of what was rendered.
+/// Separates the effective values from the manifests.
 fn rendered(text: String, complaint: Option<String>) -> Rendered {
     let mut values = Json::Null;
     let mut kept = String::with_capacity(text.len());
@@ -274,16 +258,6 @@ fn rendered(text: String, complaint: Option<String>) -> Rendered {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn helms_words_are_one_line() {
-        let text = "level=WARN msg=x\nError: execution error at (a/b.yaml:1:2): needs a\npassword\n\nUse --debug flag to render out invalid YAML\n";
-        assert_eq!(
-            message(text),
-            "execution error at (a/b.yaml:1:2): needs a password"
-        );
-        assert_eq!(message(""), "Helm says nothing");
-    }
 
     #[test]
     fn the_values_are_taken_out() {
