@@ -1,34 +1,29 @@
 //! The command line: verbs, flags and what they mean. No file is touched here.
 
+mod dispatch;
 mod environment;
-mod flags;
 mod hints;
 mod home;
-mod key_files;
 mod layers;
 mod refused;
-mod requests;
 mod settings_file;
-mod sources;
-mod trust;
 
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
 use clap::error::ErrorKind;
-use clap::{Args, CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
+use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
+pub use dispatch::run;
 pub use environment::Environment;
-pub use flags::{ColorChoice, Format, Jobs, LogFormat, Reach, Reporting, Talk};
 use hints::HintFilter;
-pub use key_files::{bad_key, read_key_file, read_public_key};
 use refused::Refused;
-pub use requests::package_request;
 use settings_file::SettingsFile;
-pub use sources::{Chosen, Sources, has_unused_parts, repository_url};
-pub use trust::{AsOf, BundleKeys, Trust, read_trust_file};
 
 use crate::commands;
+use crate::commands::mirror_user::MirrorUserVerb;
+pub use crate::flags::{Format, Logging};
+pub use crate::flags::{Force, Jobs, Reach, Reporting, Sources, package_request};
 
 /// Package management for Kubernetes that works behind an air gap.
 ///
@@ -51,7 +46,7 @@ use crate::commands;
 pub struct Cli {
     /// How much is said, and how.
     #[command(flatten)]
-    pub talk: Talk,
+    pub logging: Logging,
     /// What to do.
     #[command(subcommand)]
     pub verb: Verb,
@@ -133,19 +128,6 @@ pub enum MirrorVerb {
     /// Who may log in to a mirror
     #[command(subcommand)]
     User(MirrorUserVerb),
-}
-
-/// Verbs on the users of a mirror.
-#[derive(Debug, Subcommand)]
-pub enum MirrorUserVerb {
-    /// Add a user, or give one another password
-    Add(commands::mirror_user::Add),
-    /// Take a user away
-    Rm(commands::mirror_user::Remove),
-    /// List the users of a mirror
-    List(commands::mirror_user::List),
-    /// Say what a user may do with a repository, and by which rule
-    May(commands::mirror_user::May),
 }
 
 /// Kinds of node settings.
@@ -329,14 +311,6 @@ fn color_of(arguments: &[OsString]) -> clap::ColorChoice {
     }
 }
 
-/// Flags that only some verbs know, with one meaning everywhere.
-#[derive(Debug, Args)]
-pub struct Force {
-    /// Replace an output that exists
-    #[arg(long)]
-    pub force: bool,
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -363,7 +337,7 @@ mod tests {
     #[test]
     fn a_variable_stands_in_for_a_flag_and_the_flag_wins() {
         let cli = read("kubepkg repo keygen x", &[("KUBEPKG_QUIET", "true")]).unwrap();
-        assert!(cli.talk.quiet);
+        assert!(cli.logging.quiet);
         let line = "kubepkg bundle create web -o x.tar";
         let variables = [("KUBEPKG_REPO", "https://a.example/i,https://b.example/i")];
         let repos = |line: &str| match read(line, &variables).unwrap().verb {

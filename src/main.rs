@@ -6,7 +6,9 @@ mod cli;
 mod commands;
 mod config;
 mod error;
+mod flags;
 mod interrupt;
+mod key_files;
 mod output;
 mod passphrase;
 mod places;
@@ -44,14 +46,14 @@ fn run(arguments: &[OsString]) -> ExitCode {
         Ok(cli) => cli,
         Err(refused) => return refused.print(),
     };
-    let printer = Printer::new(&cli.talk);
-    printer::install_log(&cli.talk, &printer);
+    let printer = Printer::new(&cli.logging);
+    printer::install_log(&cli.logging, &printer);
     for told in environment.unknown() {
         printer.warn(&told);
     }
     let json = cli.verb.wants_json();
     let store = cli.verb.store().map(ToOwned::to_owned);
-    match commands::run(cli.verb, &printer) {
+    match cli::run(cli.verb, &printer) {
         Ok(()) => ExitCode::SUCCESS,
         // who reads our output has enough of it: that is no failure
         Err(error) if report::is_closed_output(&error) => ExitCode::SUCCESS,

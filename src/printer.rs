@@ -7,7 +7,7 @@ use indicatif::{MultiProgress, ProgressDrawTarget};
 use kubepkg_core::text::{acts_on_terminal, one_line};
 use serde::Serialize;
 
-use crate::cli::{ColorChoice, LogFormat, Talk};
+use crate::flags::{ColorChoice, LogFormat, Logging};
 use crate::error::CommandError;
 use crate::report::Report;
 
@@ -45,11 +45,11 @@ pub enum Show {
 
 impl Printer {
     /// A printer that talks as the user wants it.
-    pub fn new(talk: &Talk) -> Printer {
+    pub fn new(logging: &Logging) -> Printer {
         let terminal = io::stderr().is_terminal();
         let bars = MultiProgress::new();
         let progress = match () {
-            () if talk.quiet || talk.no_progress => Show::Nothing,
+            () if logging.quiet || logging.no_progress => Show::Nothing,
             () if terminal => Show::Bar,
             () => Show::Lines,
         };
@@ -57,8 +57,8 @@ impl Printer {
             bars.set_draw_target(ProgressDrawTarget::hidden());
         }
         Printer {
-            quiet: talk.quiet,
-            paint: paints(talk.color, terminal),
+            quiet: logging.quiet,
+            paint: paints(logging.color, terminal),
             progress,
             bars,
         }
@@ -103,7 +103,7 @@ impl Printer {
     /// Says what was done; not with `--quiet`.
     pub fn say(&self, text: &str) {
         if !self.quiet {
-            self.talk(&printable(text));
+            self.logging(&printable(text));
         }
     }
 
@@ -115,7 +115,7 @@ impl Printer {
     /// Tells of a failure.
     pub fn report(&self, report: &Report, json: bool) {
         if json && let Ok(text) = serde_json::to_string(report) {
-            return self.talk(&printable_json(&text));
+            return self.logging(&printable_json(&text));
         }
         for (label, text) in report.lines() {
             let color = if label == "error" { "31;1" } else { "1" };
@@ -129,7 +129,7 @@ impl Printer {
     /// Further lines are indented, so that only real labels begin a line.
     fn labelled(&self, label: &str, color: &str, text: &str) {
         let label = self.painted(&format!("{label}:"), color);
-        self.talk(&format!(
+        self.logging(&format!(
             "{label} {}",
             printable(text).replace('\n', "\n  ")
         ));
@@ -143,7 +143,7 @@ impl Printer {
         }
     }
 
-    fn talk(&self, line: &str) {
+    fn logging(&self, line: &str) {
         self.bars.suspend(|| {
             // nobody is left to be told when stderr is gone
             let _ = writeln!(io::stderr().lock(), "{line}");
@@ -191,8 +191,8 @@ fn paints(choice: ColorChoice, terminal: bool) -> bool {
 }
 
 /// Sends what the libraries log to stderr, between the bars.
-pub fn install_log(talk: &Talk, printer: &Printer) {
-    let level = match (talk.quiet, talk.verbose) {
+pub fn install_log(logging: &Logging, printer: &Printer) {
+    let level = match (logging.quiet, logging.verbose) {
         (true, _) => "error",
         (_, 0) => "warn",
         // a bucket's library shows addresses and answers as they are, with what is secret in them
@@ -204,11 +204,11 @@ pub fn install_log(talk: &Talk, printer: &Printer) {
     let log = tracing_subscriber::fmt()
         .with_env_filter(tracing_subscriber::EnvFilter::new(level))
         .with_ansi(printer.paint)
-        .with_target(talk.verbose > 1)
+        .with_target(logging.verbose > 1)
         .with_writer(move || LogWriter(bars.clone()));
     // a second installation can only come from a test, and then the first one stays
-    let _ = match talk.log_format {
-        LogFormat::Text if talk.verbose == 0 => log.without_time().try_init(),
+    let _ = match logging.log_format {
+        LogFormat::Text if logging.verbose == 0 => log.without_time().try_init(),
         LogFormat::Text => log.try_init(),
         LogFormat::Json => log.json().try_init(),
     };

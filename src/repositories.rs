@@ -16,7 +16,7 @@ use kubepkg_core::trust::{Clock, Remembered};
 use kubepkg_remote::Client;
 
 use crate::cache::Cache;
-use crate::cli::{Chosen, Sources};
+use crate::flags::{Chosen, Sources};
 use crate::interrupt;
 use crate::printer::Printer;
 use crate::state::{MAX_CONFLICTS, State, busy};

@@ -11,7 +11,7 @@ use clap::Args;
 use kubepkg_core::keys::{KeyId, PrivateKey};
 use zeroize::Zeroizing;
 
-use crate::cli::{bad_key, read_key_file};
+use crate::key_files::{bad_key, read_key_file};
 use crate::error::CommandError;
 use crate::passphrase;
 use crate::places;

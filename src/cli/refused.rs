@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use kubepkg_core::text;
 
-use super::Talk;
+use crate::flags::Logging;
 use crate::error::CommandError;
 use crate::printer::Printer;
 use crate::report::Report;
@@ -45,7 +45,7 @@ impl Refused {
     pub fn print(self) -> ExitCode {
         if let Some(error) = self.settings {
             let report = Report::of(&(*error).into());
-            Printer::new(&Talk::default()).report(&report, self.json);
+            Printer::new(&Logging::default()).report(&report, self.json);
             return ExitCode::from(report.exit);
         }
         match self.error.kind() {
@@ -58,7 +58,7 @@ impl Refused {
         }
         let hint = self.hint();
         let report = Report::usage(one_line(&self.error), hint);
-        let printer = Printer::new(&Talk::default());
+        let printer = Printer::new(&Logging::default());
         if self.json {
             printer.report(&report, true);
         } else {

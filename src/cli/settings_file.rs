@@ -38,7 +38,7 @@ const VERB: [&str; 2] = ["mirror", "serve"];
 const NO_SETTINGS: [&str; 4] = ["config", "check", "new-store", "help"];
 
 /// Flags of all verbs that are settings too.
-const TALK: [&str; 3] = ["log-format", "quiet", "verbose"];
+const LOGGING: [&str; 3] = ["log-format", "quiet", "verbose"];
 
 /// One value, or several.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -110,13 +110,13 @@ pub fn settings(command: &Command) -> Vec<(String, Arg)> {
         let long = arg.get_long();
         long.is_some_and(|long| !NO_SETTINGS.contains(&long) && !is_talk(arg))
     });
-    let talk = command.get_arguments().filter(|arg| is_talk(arg));
+    let logging = command.get_arguments().filter(|arg| is_talk(arg));
     let named = |arg: &Arg| (key(arg.get_long().unwrap_or_default()), arg.clone());
-    own.chain(talk).map(named).collect()
+    own.chain(logging).map(named).collect()
 }
 
 fn is_talk(arg: &Arg) -> bool {
-    arg.get_long().is_some_and(|long| TALK.contains(&long))
+    arg.get_long().is_some_and(|long| LOGGING.contains(&long))
 }
 
 fn leaf(command: &Command) -> Option<&Command> {

@@ -15,7 +15,7 @@ use serde_json::json;
 
 use super::mirror_list::unchecked_withdrawals;
 use super::{bucket_place, store_folder};
-use crate::cli::{AsOf, BundleKeys, Format, Reporting, Trust};
+use crate::flags::{AsOf, BundleKeys, Format, Reporting, Trust};
 use crate::interrupt;
 use crate::printer::Printer;
 use crate::progress::Meter;

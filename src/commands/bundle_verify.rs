@@ -9,7 +9,7 @@ use kubepkg_core::time::Time;
 use kubepkg_importer::{Checked, Judged, Trusted, Vouched, verify};
 use serde_json::json;
 
-use crate::cli::{AsOf, BundleKeys, Format, Reporting, Trust};
+use crate::flags::{AsOf, BundleKeys, Format, Reporting, Trust};
 use crate::interrupt;
 use crate::printer::Printer;
 use crate::progress::Meter;

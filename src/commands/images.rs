@@ -13,7 +13,7 @@ use kubepkg_helm::{Helm, Options};
 use kubepkg_images::inputs::read_text;
 use kubepkg_images::{Error, Inputs, Report, Rules, Search};
 
-use crate::cli::{Jobs, Reach};
+use crate::flags::{Jobs, Reach};
 use crate::error::CommandError;
 use crate::printer::Printer;
 use crate::units::count;

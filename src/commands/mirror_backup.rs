@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::mirror_check::StopOnDrop;
 use super::{bucket_place, store_folder};
-use crate::cli::{Format, Reporting};
+use crate::flags::{Format, Reporting};
 use crate::error::CommandError;
 use crate::interrupt;
 use crate::printer::Printer;

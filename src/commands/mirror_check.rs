@@ -10,7 +10,7 @@ use kubepkg_mirror::store::{FileStore, OpenMode};
 use serde_json::{Value, json};
 
 use super::{bucket_place, some_store, store_folder};
-use crate::cli::{Format, Reporting};
+use crate::flags::{Format, Reporting};
 use crate::error::CommandError;
 use crate::interrupt;
 use crate::printer::{Printer, printable};

@@ -14,7 +14,7 @@ use kubepkg_mirror::wanted::Reference;
 use super::mirror_reference::{self, Place};
 use super::some_store::SomeStore;
 use super::{bucket_place, store_folder};
-use crate::cli::Force;
+use crate::flags::Force;
 use crate::error::CommandError;
 use crate::interrupt;
 use crate::printer::Printer;

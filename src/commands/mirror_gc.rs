@@ -8,7 +8,7 @@ use kubepkg_mirror::keeper::{Asked, ask};
 use kubepkg_mirror::store::{Amount, Collected, Collecting, FileStore, OpenMode, Reason};
 
 use super::{bucket_place, some_store, store_folder};
-use crate::cli::{Format, Reporting};
+use crate::flags::{Format, Reporting};
 use crate::error::CommandError;
 use crate::interrupt;
 use crate::printer::Printer;

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::mirror_reference::{Pattern, nothing_matches};
 use super::some_store::SomeStore;
-use crate::cli::{Format, Reporting};
+use crate::flags::{Format, Reporting};
 use crate::interrupt;
 use crate::printer::{Printer, table};
 use crate::units::size;

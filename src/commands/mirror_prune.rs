@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::some_store::SomeStore;
 use super::store_folder;
-use crate::cli::{Format, Reporting};
+use crate::flags::{Format, Reporting};
 use crate::error::CommandError;
 use crate::interrupt;
 use crate::printer::Printer;

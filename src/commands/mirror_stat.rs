@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::mirror_reference;
 use super::some_store::SomeStore;
-use crate::cli::{Format, Reporting};
+use crate::flags::{Format, Reporting};
 use crate::interrupt;
 use crate::printer::Printer;
 use crate::units::{local_time, size};

@@ -9,7 +9,7 @@ use kubepkg_mirror::wanted::Reference;
 
 use super::mirror_reference;
 use super::some_store::SomeStore;
-use crate::cli::Force;
+use crate::flags::Force;
 use crate::interrupt;
 use crate::printer::Printer;
 

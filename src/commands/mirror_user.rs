@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 
 use self::target::Target;
 use super::{bucket_place, store_folder};
-use crate::cli::{Format, MirrorUserVerb, Reporting};
+use crate::flags::{Format, Reporting};
 use crate::error::CommandError;
 use crate::printer::{Printer, table};
 
@@ -141,7 +141,20 @@ impl Where {
     }
 }
 
-/// Does what was asked.
+/// Verbs on the users of a mirror.
+#[derive(Debug, clap::Subcommand)]
+pub enum MirrorUserVerb {
+    /// Add a user, or give one another password
+    Add(Add),
+    /// Take a user away
+    Rm(Remove),
+    /// List the users of a mirror
+    List(List),
+    /// Say what a user may do with a repository, and by which rule
+    May(May),
+}
+
+/// Runs the subcommand.
 pub fn run(verb: MirrorUserVerb, printer: &Printer) -> anyhow::Result<()> {
     match verb {
         MirrorUserVerb::Add(arguments) => add(&arguments, printer),

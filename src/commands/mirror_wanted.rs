@@ -7,7 +7,7 @@ use kubepkg_mirror::wanted::{FLUSH, Tally, WantedTable};
 use serde_json::json;
 
 use super::{bucket_place, store_folder};
-use crate::cli::{Format, Reporting};
+use crate::flags::{Format, Reporting};
 use crate::interrupt;
 use crate::printer::{Printer, table};
 use crate::units::{count, local_time};

@@ -16,7 +16,7 @@ use kubepkg_node_config::{Hosts, Mirror, OutFile, containerd, pause, talos};
 
 use super::bucket_place;
 use super::some_store::SomeStore;
-use crate::cli::Force;
+use crate::flags::Force;
 use crate::error::CommandError;
 use crate::interrupt;
 use crate::output;

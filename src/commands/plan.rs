@@ -13,7 +13,7 @@ use kubepkg_core::resolve::{Install, Pack, Request, install, pack};
 use kubepkg_core::select::Catalog;
 use kubepkg_core::text::{one_line, read_file};
 
-use crate::cli::{Force, Format, Jobs, Reach, Reporting, Sources, package_request};
+use crate::flags::{Force, Format, Jobs, Reach, Reporting, Sources, package_request};
 use crate::config::Config;
 use crate::error::CommandError;
 use crate::output::{Pending, exists};

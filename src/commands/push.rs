@@ -15,7 +15,7 @@ use kubepkg_remote::{Content, Registry};
 use serde::Serialize;
 
 use self::published::{Published, published};
-use crate::cli::{Format, Jobs, Reach, Reporting};
+use crate::flags::{Format, Jobs, Reach, Reporting};
 use crate::error::CommandError;
 use crate::interrupt;
 use crate::printer::Printer;

@@ -16,7 +16,7 @@ use kubepkg_remote::Client;
 
 use self::base::Base;
 use self::replaced::ReplacedIndex;
-use crate::cli::{Force, Jobs, Reach, Trust};
+use crate::flags::{Force, Jobs, Reach, Trust};
 use crate::error::CommandError;
 use crate::interrupt;
 use crate::output::{self, FolderLock, exists};

@@ -10,7 +10,7 @@ use kubepkg_remote::Client;
 use serde_json::{Value, json};
 
 use super::search::{label, withdrawn};
-use crate::cli::{Format, Jobs, Reach, Reporting, Sources, Trust, repository_url};
+use crate::flags::{Format, Jobs, Reach, Reporting, Sources, Trust, repository_url};
 use crate::config::Config;
 use crate::error::CommandError;
 use crate::interrupt;

@@ -6,7 +6,7 @@ use kubepkg_core::index::{IndexVersion, Withdrawn};
 use kubepkg_core::select::{Catalog, Selection};
 use serde_json::{Value, json};
 
-use crate::cli::{Format, Jobs, Reach, Reporting, Sources};
+use crate::flags::{Format, Jobs, Reach, Reporting, Sources};
 use crate::printer::{Printer, table};
 use crate::repositories::{Opened, Repositories};
 

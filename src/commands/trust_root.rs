@@ -8,7 +8,7 @@ use std::time::Duration;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{CURRENT, Root, RootChange, RootDraft, RootError};
 
-use crate::cli::Force;
+use crate::flags::Force;
 use crate::error::CommandError;
 use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;

@@ -11,7 +11,7 @@ use kubepkg_core::yaml::go;
 use serde_json::{Value, json};
 
 use super::repo_config::told;
-use crate::cli::{Format, Reporting, read_trust_file};
+use crate::flags::{Format, Reporting, read_trust_file};
 use crate::error::CommandError;
 use crate::output::read_file;
 use crate::printer::{Printer, table};

@@ -5,7 +5,7 @@ use kubepkg_core::bundle::head::FORMAT;
 use kubepkg_core::trust::RECORD_VERSION;
 use serde::Serialize;
 
-use crate::cli::{Format, Reporting};
+use crate::flags::{Format, Reporting};
 use crate::printer::Printer;
 
 /// Flags of `version`.

@@ -7,7 +7,7 @@ use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::trust::{Anchor, Entry, KeySet, non_empty_list};
 use serde::{Deserialize, Serialize};
 
-use crate::cli::{bad_key, read_key_file};
+use crate::key_files::{bad_key, read_key_file};
 use crate::error::CommandError;
 
 /// Keys of the index, or of the root; or nobody's signature is wanted. A key is its PEM text

@@ -203,6 +203,16 @@ fn one_module_names_a_crate_that_must_be_wrapped() {
 }
 
 #[test]
+fn flags_never_import_commands_and_neither_imports_the_parser() {
+for (module, forbidden) in [("src/flags", "commands"), ("src/flags", "cli"), ("src/commands", "cli")] {
+let folder = root().join(module);
+for file in sources(&folder).into_iter().chain([folder.with_extension("rs")]) {
+let text = std::fs::read_to_string(&file).unwrap();
+let imports = text.contains(&format!("::{forbidden}")) || text.contains(&format!("{forbidden}::"));
+assert!(!imports, "{} imports {forbidden}", file.display());
+}}}
+
+#[test]
 fn libraries_read_no_environment() {
     for folder in [
         "core",

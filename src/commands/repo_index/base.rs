@@ -13,7 +13,7 @@ use kubepkg_core::time::Time;
 use kubepkg_core::trust::{Anchor, Clock, Entry, Remembered, TrustError};
 use kubepkg_remote::Client;
 
-use crate::cli::{Trust, repository_url};
+use crate::flags::{Trust, repository_url};
 use crate::commands::search::{label, withdrawn};
 use crate::error::CommandError;
 use crate::printer::Printer;

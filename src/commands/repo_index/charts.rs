@@ -7,7 +7,7 @@ use kubepkg_core::location::CanonicalUrl;
 use kubepkg_remote::Client;
 use tokio::task::JoinSet;
 
-use crate::cli::has_unused_parts;
+use crate::flags::has_unused_parts;
 use crate::error::CommandError;
 use crate::printer::Printer;
 

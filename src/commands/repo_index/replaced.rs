@@ -6,7 +6,7 @@ use std::path::Path;
 use kubepkg_core::index::{Index, Withdrawn};
 use kubepkg_core::time::Time;
 
-use crate::cli::repository_url;
+use crate::flags::repository_url;
 use crate::printer::Printer;
 use crate::signing::{IndexFiles, MAX_LEAD};
 use crate::units::count;

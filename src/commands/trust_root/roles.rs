@@ -6,7 +6,7 @@ use std::str::FromStr;
 use kubepkg_core::keys::PublicKey;
 use kubepkg_core::trust::{Delegation, DelegationDraft, RoleChange, Root};
 
-use crate::cli::read_public_key;
+use crate::key_files::read_public_key;
 use crate::error::CommandError;
 
 const ROLES: &str = "Roles";

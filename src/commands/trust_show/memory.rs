@@ -8,7 +8,7 @@ use kubepkg_mirror::store::OpenMode;
 use serde_json::{Value, json};
 
 use super::entry_json;
-use crate::cli::Format;
+use crate::flags::Format;
 use crate::commands::repo_config::told;
 use crate::commands::some_store::SomeStore;
 use crate::error::CommandError;

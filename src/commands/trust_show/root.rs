@@ -8,7 +8,7 @@ use kubepkg_core::trust::{Delegation, KeySet, Root};
 use serde_json::{Value, json};
 
 use super::set_json;
-use crate::cli::Format;
+use crate::flags::Format;
 use crate::printer::{Printer, table};
 use crate::root_files::{self, RootFile};
 use crate::units::{count, local_time};

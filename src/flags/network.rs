@@ -2,99 +2,36 @@
 
 use std::path::PathBuf;
 
-use clap::{Args, ValueEnum};
+use clap::Args;
 use kubepkg_core::location::CanonicalUrl;
-
 use kubepkg_remote::{Client, JOBS, Options, PER_HOST, PerHost};
 
 use crate::error::CommandError;
 
-// Headings stand at each flag: one given for a whole group goes on to whatever flag follows it.
-const TALK: &str = "Talk";
-const REACH: &str = "Reaching other machines";
-
-/// How much is said, and how.
-#[derive(Clone, Debug, Default, Args)]
-pub struct Talk {
-    /// Print only warnings and errors
-    #[arg(help_heading = TALK, short, long, global = true)]
-    pub quiet: bool,
-    /// Print more details (repeatable)
-    #[arg(help_heading = TALK, short, long, global = true, action = clap::ArgAction::Count)]
-    pub verbose: u8,
-    /// Form of log lines on stderr
-    #[arg(help_heading = TALK, long, global = true, value_name = "FORM", default_value = "text")]
-    pub log_format: LogFormat,
-    /// Show no progress
-    #[arg(help_heading = TALK, long, global = true)]
-    pub no_progress: bool,
-    /// Use colours
-    #[arg(help_heading = TALK, long, global = true, value_name = "WHEN", default_value = "auto")]
-    pub color: ColorChoice,
-}
-
-/// Form of log lines.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub enum LogFormat {
-    /// For people.
-    #[default]
-    Text,
-    /// One JSON object a line.
-    Json,
-}
-
-/// When colours are used.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
-pub enum ColorChoice {
-    /// On a terminal, unless NO_COLOR is set.
-    #[default]
-    Auto,
-    /// Always.
-    Always,
-    /// Never.
-    Never,
-}
-
-/// Form of the answer.
-#[derive(Clone, Debug, Args)]
-pub struct Reporting {
-    /// Form of the answer on stdout; with json, errors are JSON on stderr too (kind, message,
-    /// where, causes, hint, retry)
-    #[arg(short, long, value_name = "FORM", default_value = "table")]
-    pub output: Format,
-}
-
-/// Forms an answer can have.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Format {
-    /// For people.
-    Table,
-    /// For programs; only ever added to.
-    Json,
-}
+const NETWORK: &str = "Network";
 
 /// How registries and servers are reached.
 #[derive(Clone, Debug, Args)]
 pub struct Reach {
     /// Use plain HTTP for this host[:port]; loopback addresses need no flag (repeatable)
-    #[arg(help_heading = REACH, long, value_name = "HOST")]
+    #[arg(help_heading = NETWORK, long, value_name = "HOST")]
     pub plain_http: Vec<String>,
     /// Also trust the authorities or self-signed certificates in this PEM file
-    #[arg(help_heading = REACH, long, value_name = "FILE")]
+    #[arg(help_heading = NETWORK, long, value_name = "FILE")]
     pub ca_file: Option<PathBuf>,
     /// Send this client certificate (PEM) to servers that ask for one
-    #[arg(help_heading = REACH, long, value_name = "FILE")]
+    #[arg(help_heading = NETWORK, long, value_name = "FILE")]
     pub cert: Option<PathBuf>,
     /// Read the key of --cert from this file [default: the file of --cert]
-    #[arg(help_heading = REACH, long, value_name = "FILE", requires = "cert")]
+    #[arg(help_heading = NETWORK, long, value_name = "FILE", requires = "cert")]
     pub cert_key: Option<PathBuf>,
     /// Read credentials from this config.json (Docker) or auth.json (Podman, skopeo)
     /// [default: $REGISTRY_AUTH_FILE, else the logins of Podman, skopeo, Docker and Helm]
-    #[arg(help_heading = REACH, long, value_name = "FILE")]
+    #[arg(help_heading = NETWORK, long, value_name = "FILE")]
     pub registry_config: Option<PathBuf>,
     /// Read containerd's settings for each host: DIR/HOST/hosts.toml, as in
     /// /etc/containerd/certs.d (mirrors, certificates, headers)
-    #[arg(help_heading = REACH, long, value_name = "DIR")]
+    #[arg(help_heading = NETWORK, long, value_name = "DIR")]
     pub hosts_dir: Option<PathBuf>,
 }
 
@@ -135,10 +72,10 @@ impl Reach {
 #[derive(Clone, Copy, Debug, Args)]
 pub struct Jobs {
     /// Run this many transfers at the same time
-    #[arg(help_heading = REACH, long, value_name = "N", default_value_t = JOBS, value_parser = clap::value_parser!(u16).range(1..=256))]
+    #[arg(help_heading = NETWORK, long, value_name = "N", default_value_t = JOBS, value_parser = clap::value_parser!(u16).range(1..=256))]
     pub jobs: u16,
     /// Send this many requests to one host at the same time; by default 6, rising to 48 while
     /// the host keeps up
-    #[arg(help_heading = REACH, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
+    #[arg(help_heading = NETWORK, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=64))]
     pub per_host: Option<u16>,
 }

@@ -1,0 +1,16 @@
+//! Groups of flags that mean the same in every command that has them. Commands import these
+//! groups, never the other way round.
+//!
+//! Each flag names its own help heading: clap applies a group's heading to later flags too.
+
+mod network;
+mod output;
+mod requests;
+mod sources;
+mod trust;
+
+pub use network::{Jobs, Reach};
+pub use output::{ColorChoice, Force, Format, LogFormat, Reporting, Logging};
+pub use requests::package_request;
+pub use sources::{Chosen, Sources, has_unused_parts, repository_url};
+pub use trust::{AsOf, BundleKeys, Trust, read_trust_file};
