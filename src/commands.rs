@@ -37,4 +37,3 @@ pub mod trust_root;
 pub mod trust_show;
 pub mod trust_sign;
 pub mod version;
-

@@ -10,7 +10,7 @@ mod sources;
 mod trust;
 
 pub use network::{Jobs, Reach};
-pub use output::{ColorChoice, Force, Format, LogFormat, Reporting, Logging};
+pub use output::{ColorChoice, Force, Format, LogFormat, Logging, Reporting};
 pub use requests::package_request;
 pub use sources::{Chosen, Sources, has_unused_parts, repository_url};
 pub use trust::{AsOf, BundleKeys, Trust, read_trust_file};

@@ -7,8 +7,8 @@ use kubepkg_core::keys::{MAX_PASSPHRASE, PrivateKey};
 use kubepkg_core::text;
 use zeroize::Zeroizing;
 
-use crate::key_files::bad_key;
 use crate::error::CommandError;
+use crate::key_files::bad_key;
 use crate::places;
 use crate::printer::Printer;
 

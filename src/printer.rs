@@ -7,8 +7,8 @@ use indicatif::{MultiProgress, ProgressDrawTarget};
 use kubepkg_core::text::{acts_on_terminal, one_line};
 use serde::Serialize;
 
-use crate::flags::{ColorChoice, LogFormat, Logging};
 use crate::error::CommandError;
+use crate::flags::{ColorChoice, LogFormat, Logging};
 use crate::report::Report;
 
 /// Who reads stdout has closed it.

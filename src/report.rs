@@ -345,7 +345,8 @@ mod tests {
             "importer",
             "mirror",
             "node-config",
-            "images","helm",
+            "images",
+            "helm",
         ] {
             let root = Path::new(env!("CARGO_MANIFEST_DIR"))
                 .join(folder)

@@ -11,8 +11,8 @@ use clap::Args;
 use kubepkg_core::keys::{KeyId, PrivateKey};
 use zeroize::Zeroizing;
 
-use crate::key_files::{bad_key, read_key_file};
 use crate::error::CommandError;
+use crate::key_files::{bad_key, read_key_file};
 use crate::passphrase;
 use crate::places;
 use crate::printer::Printer;

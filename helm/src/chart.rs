@@ -67,7 +67,10 @@ impl Chart {
     ///
     /// # Errors
     /// As [`Chart::open`].
-    pub fn from_files(origin: &str, files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>)>) -> Result<Chart, Error> {
+    pub fn from_files(
+        origin: &str,
+        files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>)>,
+    ) -> Result<Chart, Error> {
         let files = read::in_memory(origin, files)?;
         let mut budget = MAX_UNPACKED;
         Chart::parse(origin.to_owned(), files, 0, &mut budget)

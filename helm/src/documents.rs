@@ -66,7 +66,7 @@ pub fn split(text: &str) -> Vec<Document<'_>> {
 
 #[cfg(test)]
 mod tests {
-use super::*;
+    use super::*;
 
     #[test]
     fn documents_are_cut_at_dashes_and_know_their_line() {
@@ -79,5 +79,4 @@ use super::*;
         );
         assert!(documents[1].text.contains("  ---"));
     }
-
 }

@@ -6,10 +6,10 @@ use std::process::Command;
 use serde_json::Value as Json;
 
 use crate::binary::Helm;
-use crate::process::{message, self, Output, MAX_RENDERED, MAX_SECONDS, RunError};
 use crate::chart::Chart;
 use crate::documents;
 use crate::error::Error;
+use crate::process::{self, MAX_RENDERED, MAX_SECONDS, Output, RunError, message};
 
 /// An added template that prints the effective values, after Helm has applied conditions, tags and
 /// imports.

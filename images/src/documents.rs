@@ -16,19 +16,20 @@ pub struct Unread {
     pub why: String,
 }
 
-    /// Parses a document of the file `source`. It has several values if it contains `...` lines.
-    pub(crate) fn parse(document: &Document<'_>, source: &str) -> Result<Vec<Node<'static>>, Unread> {
-        go::parse_all(document.text.as_bytes(), &LIMITS).map_err(|mut error| Unread {
-            line: document.line + error.line.take().unwrap_or(1) - 1,
-            source: document.template.unwrap_or(source).to_owned(),
-            why: shown(&error.to_string()),
-})}
+/// Parses a document of the file `source`. It has several values if it contains `...` lines.
+pub(crate) fn parse(document: &Document<'_>, source: &str) -> Result<Vec<Node<'static>>, Unread> {
+    go::parse_all(document.text.as_bytes(), &LIMITS).map_err(|mut error| Unread {
+        line: document.line + error.line.take().unwrap_or(1) - 1,
+        source: document.template.unwrap_or(source).to_owned(),
+        why: shown(&error.to_string()),
+    })
+}
 
 #[cfg(test)]
 mod tests {
-use kubepkg_helm::documents::split;
+    use kubepkg_helm::documents::split;
 
-use super::*;
+    use super::*;
 
     #[test]
     fn an_error_names_the_line_of_the_whole_text() {

@@ -1,10 +1,10 @@
 //! Documents within documents: configuration files in ConfigMaps and Secrets, values of Helm
 //! releases, templates of pods.
 
-use kubepkg_helm::documents::{split};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use kubepkg_core::yaml::{Node, Value};
+use kubepkg_helm::documents::split;
 
 use crate::documents;
 use crate::found::How;

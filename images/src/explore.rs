@@ -6,12 +6,12 @@ use std::num::NonZero;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use kubepkg_helm::{Chart, Error, Extra};
 use kubepkg_core::Reference;
+use kubepkg_helm::{Chart, Error, Extra};
 use serde_json::Value as Json;
 
-use crate::template;
 use crate::found::{Findings, How, Place};
+use crate::template;
 use crate::values::{Values, dotted, get, inclusions, setting};
 
 /// Renderings of one chart: some charts have a thousand switches, and each takes Helm a tenth

@@ -6,11 +6,10 @@ use std::collections::BTreeSet;
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use kubepkg_helm::{Chart, Error};
 use kubepkg_core::location::redacted;
+use kubepkg_helm::{Chart, Error};
 use serde::Serialize;
 use walkdir::WalkDir;
-
 
 /// Bytes of one file of manifests: the largest releases have 8 MiB.
 pub const MAX_MANIFESTS: u64 = 64 * 1024 * 1024;

@@ -38,9 +38,9 @@ mod words;
 
 pub use annotations::annotations;
 pub use documents::Unread;
-pub use kubepkg_helm::{Chart, Error};
 pub use found::{Findings, How, Place, Sighting};
 pub use inputs::Inputs;
+pub use kubepkg_helm::{Chart, Error};
 pub use possible::{Possible, literals, possible};
 pub use report::{Entry, Failed, FailedTry, Found, PossibleEntry, Report, Tries};
 pub use rules::Rules;

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use kubepkg_helm::{Chart};
 use kubepkg_core::Reference;
 use kubepkg_core::yaml::{Node, Value};
+use kubepkg_helm::Chart;
 
-use crate::template;
 use crate::found::{How, Place};
 use crate::plausible::{Expect, Verdict, judge};
 use crate::rules::Rules;
 use crate::salvage;
 use crate::shape;
+use crate::template;
 use crate::values::{Values, as_node, dotted};
 use crate::walk::Walker;
 use crate::words::{self, Named};

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use kubepkg_helm::{Chart, Error, Helm, Options, Rendered, Renderer};
 use kubepkg_core::Reference;
+use kubepkg_helm::{Chart, Error, Helm, Options, Rendered, Renderer};
 use serde_json::Value as Json;
 
 use crate::annotations::annotations;

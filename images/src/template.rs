@@ -6,15 +6,24 @@ use kubepkg_helm::Chart;
 
 /// The templates of `chart` without their comments, named as Helm names them.
 pub(crate) fn own_templates(chart: &Chart) -> impl Iterator<Item = (String, String)> {
-chart.files().iter().filter(|(path, _)| path.starts_with("templates/")).map(|(path, text)| (format!("{}/{path}", chart.metadata.name), without_comments(&String::from_utf8_lossy(text))))
+    chart
+        .files()
+        .iter()
+        .filter(|(path, _)| path.starts_with("templates/"))
+        .map(|(path, text)| {
+            (
+                format!("{}/{path}", chart.metadata.name),
+                without_comments(&String::from_utf8_lossy(text)),
+            )
+        })
 }
 
 /// The templates of `chart` and its subcharts.
 pub(crate) fn all_templates(chart: &Chart) -> Vec<(String, String)> {
-let name = &chart.metadata.name;
-let inner = chart.subcharts.iter().flat_map(all_templates);
-let inner = inner.map(|(path, text)| (format!("{name}/charts/{path}"), text));
-own_templates(chart).chain(inner).collect()
+    let name = &chart.metadata.name;
+    let inner = chart.subcharts.iter().flat_map(all_templates);
+    let inner = inner.map(|(path, text)| (format!("{name}/charts/{path}"), text));
+    own_templates(chart).chain(inner).collect()
 }
 
 /// The actions of a template: the range of each `{{ … }}`, and its body without trim marks.

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
-use kubepkg_helm::documents::{LIMITS};
-use kubepkg_helm::{Chart};
 use kubepkg_core::chart::Dependency;
 use kubepkg_core::yaml::go;
+use kubepkg_helm::Chart;
+use kubepkg_helm::documents::LIMITS;
 use serde_json::Value as Json;
 
 use crate::template::{self, tested_values};
@@ -346,14 +346,17 @@ pub(crate) mod tests {
 
     #[test]
     fn a_switch_that_only_templates_name_is_offered_and_explored() {
-        let chart = Chart::from_files("web", [
-            ("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n"),
-            ("values.yaml", "reloader: {enabled: true, image: 'a/b:1'}"),
-            (
-                "templates/a.yaml",
-                "{{ if .Values.reloader.enable }}{{ end }}",
-            ),
-        ])
+        let chart = Chart::from_files(
+            "web",
+            [
+                ("Chart.yaml", "apiVersion: v2\nname: web\nversion: 1.0.0\n"),
+                ("values.yaml", "reloader: {enabled: true, image: 'a/b:1'}"),
+                (
+                    "templates/a.yaml",
+                    "{{ if .Values.reloader.enable }}{{ end }}",
+                ),
+            ],
+        )
         .unwrap();
         let values = Values::of(&chart, &Json::Null);
         assert_eq!(

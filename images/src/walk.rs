@@ -2,9 +2,9 @@
 
 use std::collections::HashSet;
 
-use kubepkg_helm::documents::{Document, split};
 use kubepkg_core::error::shown;
 use kubepkg_core::yaml::{Node, Value};
+use kubepkg_helm::documents::{Document, split};
 
 use crate::documents::{self, Unread};
 use crate::found::{Findings, How, Place, Sighting};

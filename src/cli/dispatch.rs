@@ -1,8 +1,12 @@
 //! Maps each verb to its command.
 
-use crate::commands::{bundle_create, bundle_import, bundle_inspect, bundle_sign, bundle_verify, images, mirror_backup, mirror_check, mirror_copy, mirror_gc, mirror_list, mirror_prune, mirror_rm, mirror_serve, mirror_stat, mirror_tag, mirror_user, mirror_wanted, node_config, plan, push, repo_config, repo_index, repo_keygen, repo_show, repo_withdraw, search, trust_reset, trust_root, trust_show, trust_sign, version};
-use super::{
-    BundleVerb, MirrorVerb, NodeConfigVerb, RepoVerb, TrustRootVerb, TrustVerb, Verb,
+use super::{BundleVerb, MirrorVerb, NodeConfigVerb, RepoVerb, TrustRootVerb, TrustVerb, Verb};
+use crate::commands::{
+    bundle_create, bundle_import, bundle_inspect, bundle_sign, bundle_verify, images,
+    mirror_backup, mirror_check, mirror_copy, mirror_gc, mirror_list, mirror_prune, mirror_rm,
+    mirror_serve, mirror_stat, mirror_tag, mirror_user, mirror_wanted, node_config, plan, push,
+    repo_config, repo_index, repo_keygen, repo_show, repo_withdraw, search, trust_reset,
+    trust_root, trust_show, trust_sign, version,
 };
 use crate::printer::Printer;
 

@@ -6,8 +6,8 @@ use std::process::ExitCode;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use kubepkg_core::text;
 
-use crate::flags::Logging;
 use crate::error::CommandError;
+use crate::flags::Logging;
 use crate::printer::Printer;
 use crate::report::Report;
 

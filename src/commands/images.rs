@@ -13,8 +13,8 @@ use kubepkg_helm::{Helm, Options};
 use kubepkg_images::inputs::read_text;
 use kubepkg_images::{Error, Inputs, Report, Rules, Search};
 
-use crate::flags::{Jobs, Reach};
 use crate::error::CommandError;
+use crate::flags::{Jobs, Reach};
 use crate::printer::Printer;
 use crate::units::count;
 use crate::{interrupt, places};

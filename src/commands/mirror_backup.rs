@@ -10,8 +10,8 @@ use serde_json::json;
 
 use super::mirror_check::StopOnDrop;
 use super::{bucket_place, store_folder};
-use crate::flags::{Format, Reporting};
 use crate::error::CommandError;
+use crate::flags::{Format, Reporting};
 use crate::interrupt;
 use crate::printer::Printer;
 use crate::progress::Meter;

@@ -10,8 +10,8 @@ use kubepkg_mirror::store::{FileStore, OpenMode};
 use serde_json::{Value, json};
 
 use super::{bucket_place, some_store, store_folder};
-use crate::flags::{Format, Reporting};
 use crate::error::CommandError;
+use crate::flags::{Format, Reporting};
 use crate::interrupt;
 use crate::printer::{Printer, printable};
 use crate::progress::Meter;

@@ -8,8 +8,8 @@ use kubepkg_mirror::keeper::{Asked, ask};
 use kubepkg_mirror::store::{Amount, Collected, Collecting, FileStore, OpenMode, Reason};
 
 use super::{bucket_place, some_store, store_folder};
-use crate::flags::{Format, Reporting};
 use crate::error::CommandError;
+use crate::flags::{Format, Reporting};
 use crate::interrupt;
 use crate::printer::Printer;
 use crate::units::{count, parse_duration_or_zero, size, span};

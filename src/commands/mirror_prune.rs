@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 
 use super::some_store::SomeStore;
 use super::store_folder;
-use crate::flags::{Format, Reporting};
 use crate::error::CommandError;
+use crate::flags::{Format, Reporting};
 use crate::interrupt;
 use crate::printer::Printer;
 use crate::units::{count, local_time, size};

@@ -12,8 +12,8 @@ use zeroize::Zeroizing;
 
 use self::target::Target;
 use super::{bucket_place, store_folder};
-use crate::flags::{Format, Reporting};
 use crate::error::CommandError;
+use crate::flags::{Format, Reporting};
 use crate::printer::{Printer, table};
 
 /// Longest file with a password, in bytes.

@@ -16,8 +16,8 @@ use kubepkg_node_config::{Hosts, Mirror, OutFile, containerd, pause, talos};
 
 use super::bucket_place;
 use super::some_store::SomeStore;
-use crate::flags::Force;
 use crate::error::CommandError;
+use crate::flags::Force;
 use crate::interrupt;
 use crate::output;
 use crate::printer::Printer;

@@ -13,9 +13,9 @@ use kubepkg_core::resolve::{Install, Pack, Request, install, pack};
 use kubepkg_core::select::Catalog;
 use kubepkg_core::text::{one_line, read_file};
 
-use crate::flags::{Force, Format, Jobs, Reach, Reporting, Sources, package_request};
 use crate::config::Config;
 use crate::error::CommandError;
+use crate::flags::{Force, Format, Jobs, Reach, Reporting, Sources, package_request};
 use crate::output::{Pending, exists};
 use crate::printer::{Printer, table};
 use crate::repositories::Repositories;

@@ -15,8 +15,8 @@ use kubepkg_remote::{Content, Registry};
 use serde::Serialize;
 
 use self::published::{Published, published};
-use crate::flags::{Format, Jobs, Reach, Reporting};
 use crate::error::CommandError;
+use crate::flags::{Format, Jobs, Reach, Reporting};
 use crate::interrupt;
 use crate::printer::Printer;
 use crate::progress::Meter;

@@ -4,9 +4,9 @@ use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::trust::{Anchor, Entry, KeySet};
 use serde_json::json;
 
-use crate::flags::{Force, Format, Reporting, Trust, has_unused_parts, repository_url};
 use crate::config::{Config, ConfigTrust, Repository};
 use crate::error::CommandError;
+use crate::flags::{Force, Format, Reporting, Trust, has_unused_parts, repository_url};
 use crate::output::FolderLock;
 use crate::printer::{Printer, table};
 use crate::units::count;

@@ -16,8 +16,8 @@ use kubepkg_remote::Client;
 
 use self::base::Base;
 use self::replaced::ReplacedIndex;
-use crate::flags::{Force, Jobs, Reach, Trust};
 use crate::error::CommandError;
+use crate::flags::{Force, Jobs, Reach, Trust};
 use crate::interrupt;
 use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;

@@ -10,9 +10,9 @@ use kubepkg_remote::Client;
 use serde_json::{Value, json};
 
 use super::search::{label, withdrawn};
-use crate::flags::{Format, Jobs, Reach, Reporting, Sources, Trust, repository_url};
 use crate::config::Config;
 use crate::error::CommandError;
+use crate::flags::{Format, Jobs, Reach, Reporting, Sources, Trust, repository_url};
 use crate::interrupt;
 use crate::printer::{Printer, table};
 use crate::repositories::{Opened, Repositories, why};

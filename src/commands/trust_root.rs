@@ -8,8 +8,8 @@ use std::time::Duration;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{CURRENT, Root, RootChange, RootDraft, RootError};
 
-use crate::flags::Force;
 use crate::error::CommandError;
+use crate::flags::Force;
 use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;
 use crate::root_files;

@@ -11,8 +11,8 @@ use kubepkg_core::yaml::go;
 use serde_json::{Value, json};
 
 use super::repo_config::told;
-use crate::flags::{Format, Reporting, read_trust_file};
 use crate::error::CommandError;
+use crate::flags::{Format, Reporting, read_trust_file};
 use crate::output::read_file;
 use crate::printer::{Printer, table};
 use crate::root_files;

@@ -7,8 +7,8 @@ use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::trust::{Anchor, Entry, KeySet, non_empty_list};
 use serde::{Deserialize, Serialize};
 
-use crate::key_files::{bad_key, read_key_file};
 use crate::error::CommandError;
+use crate::key_files::{bad_key, read_key_file};
 
 /// Keys of the index, or of the root; or nobody's signature is wanted. A key is its PEM text
 /// or the name of a file beside the configuration.

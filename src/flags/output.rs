@@ -71,4 +71,3 @@ pub struct Force {
     #[arg(long)]
     pub force: bool,
 }
-

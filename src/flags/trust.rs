@@ -11,9 +11,9 @@ use kubepkg_core::text;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{Entry, Given, parse_file};
 
-use crate::key_files::{read_key_file, read_public_key};
 use crate::config::unreadable_settings;
 use crate::error::CommandError;
+use crate::key_files::{read_key_file, read_public_key};
 use crate::units::parse_duration;
 
 pub(super) const TRUST: &str = "Trust";

@@ -14,7 +14,8 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("kubepkg-importer", &["kubepkg-core", "kubepkg-remote"]),
     ("kubepkg-mirror", &["kubepkg-core"]),
     ("kubepkg-node-config", &["kubepkg-core"]),
-    ("kubepkg-helm", &["kubepkg-core"]),("kubepkg-images", &["kubepkg-core", "kubepkg-helm"]),
+    ("kubepkg-helm", &["kubepkg-core"]),
+    ("kubepkg-images", &["kubepkg-core", "kubepkg-helm"]),
     (
         "kubepkg",
         &[
@@ -25,7 +26,7 @@ const ARROWS: &[(&str, &[&str])] = &[
             "kubepkg-mirror",
             "kubepkg-node-config",
             "kubepkg-images",
-"kubepkg-helm",
+            "kubepkg-helm",
         ],
     ),
     // not published
@@ -204,13 +205,23 @@ fn one_module_names_a_crate_that_must_be_wrapped() {
 
 #[test]
 fn flags_never_import_commands_and_neither_imports_the_parser() {
-for (module, forbidden) in [("src/flags", "commands"), ("src/flags", "cli"), ("src/commands", "cli")] {
-let folder = root().join(module);
-for file in sources(&folder).into_iter().chain([folder.with_extension("rs")]) {
-let text = std::fs::read_to_string(&file).unwrap();
-let imports = text.contains(&format!("::{forbidden}")) || text.contains(&format!("{forbidden}::"));
-assert!(!imports, "{} imports {forbidden}", file.display());
-}}}
+    for (module, forbidden) in [
+        ("src/flags", "commands"),
+        ("src/flags", "cli"),
+        ("src/commands", "cli"),
+    ] {
+        let folder = root().join(module);
+        for file in sources(&folder)
+            .into_iter()
+            .chain([folder.with_extension("rs")])
+        {
+            let text = std::fs::read_to_string(&file).unwrap();
+            let imports = text.contains(&format!("::{forbidden}"))
+                || text.contains(&format!("{forbidden}::"));
+            assert!(!imports, "{} imports {forbidden}", file.display());
+        }
+    }
+}
 
 #[test]
 fn libraries_read_no_environment() {
@@ -221,7 +232,8 @@ fn libraries_read_no_environment() {
         "importer",
         "mirror",
         "node-config",
-        "images","helm",
+        "images",
+        "helm",
     ] {
         for word in ["env::var", "env::home_dir", "env::args"] {
             let found = strays(&format!("{folder}/src"), word, "none");

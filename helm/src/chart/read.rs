@@ -45,11 +45,12 @@ impl<'a> Collector<'a> {
         }
     }
 
-fn check_path(&self, path: &Path) -> Result<String, Error> {
-relative_path(path).ok_or_else(|| {
-let why = "this path leads out of the chart".to_owned();
-self.refuse(&path.display().to_string(), why)
-})}
+    fn check_path(&self, path: &Path) -> Result<String, Error> {
+        relative_path(path).ok_or_else(|| {
+            let why = "this path leads out of the chart".to_owned();
+            self.refuse(&path.display().to_string(), why)
+        })
+    }
 
     fn add(&mut self, path: String, from: &mut dyn Read) -> Result<(), Error> {
         let mut content = Vec::new();
@@ -121,10 +122,15 @@ pub(super) fn folder(root: &Path) -> Result<Files, Error> {
 }
 
 /// Checks the paths and sizes of files that are already in memory.
-pub(super) fn in_memory(origin: &str, files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>)>) -> Result<Files, Error> {
-let mut found = Collector::new(origin);
-for (path, content) in files { found.add(found.check_path(path.as_ref())?, &mut content.as_ref())?; }
-Ok(found.files)
+pub(super) fn in_memory(
+    origin: &str,
+    files: impl IntoIterator<Item = (impl AsRef<Path>, impl AsRef<[u8]>)>,
+) -> Result<Files, Error> {
+    let mut found = Collector::new(origin);
+    for (path, content) in files {
+        found.add(found.check_path(path.as_ref())?, &mut content.as_ref())?;
+    }
+    Ok(found.files)
 }
 
 /// The files of an archive on disk.
@@ -155,7 +161,7 @@ pub(super) fn archive(origin: &str, bytes: &[u8]) -> Result<Files, Error> {
         if !entry.header().entry_type().is_file() {
             continue;
         }
-let path = found.check_path(&entry.path().map_err(unreadable)?)?;
+        let path = found.check_path(&entry.path().map_err(unreadable)?)?;
         // Top-level files are not part of the chart.
         if let Some((_, below)) = path.split_once('/') {
             found.add(below.to_owned(), &mut entry)?;
@@ -207,7 +213,7 @@ mod tests {
         for path in ["web/../../x", "/etc/x"] {
             let error = archive("x.tgz", &tgz(&[(path, b"")])).unwrap_err();
             assert!(error.to_string().contains("leads out"), "{path}: {error}");
-assert!(in_memory("web", [(path, "")]).is_err(), "{path}");
+            assert!(in_memory("web", [(path, "")]).is_err(), "{path}");
         }
         let large = vec![0; usize::try_from(MAX_FILE).unwrap() + 1];
         let error = archive("x.tgz", &tgz(&[("web/zeros", &large)])).unwrap_err();

@@ -2,9 +2,9 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use kubepkg_helm::documents::{split};
-use kubepkg_helm::{Error};
 use kubepkg_core::yaml::{Node, Value};
+use kubepkg_helm::Error;
+use kubepkg_helm::documents::split;
 
 use super::{Outside, Wanted};
 use crate::documents;

@@ -13,9 +13,9 @@ use kubepkg_core::time::Time;
 use kubepkg_core::trust::{Anchor, Clock, Entry, Remembered, TrustError};
 use kubepkg_remote::Client;
 
-use crate::flags::{Trust, repository_url};
 use crate::commands::search::{label, withdrawn};
 use crate::error::CommandError;
+use crate::flags::{Trust, repository_url};
 use crate::printer::Printer;
 use crate::state::{MAX_CONFLICTS, State, busy};
 

@@ -7,8 +7,8 @@ use kubepkg_core::location::CanonicalUrl;
 use kubepkg_remote::Client;
 use tokio::task::JoinSet;
 
-use crate::flags::has_unused_parts;
 use crate::error::CommandError;
+use crate::flags::has_unused_parts;
 use crate::printer::Printer;
 
 /// A chart, the digest it has where it is served, and its URL there.

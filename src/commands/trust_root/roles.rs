@@ -6,8 +6,8 @@ use std::str::FromStr;
 use kubepkg_core::keys::PublicKey;
 use kubepkg_core::trust::{Delegation, DelegationDraft, RoleChange, Root};
 
-use crate::key_files::read_public_key;
 use crate::error::CommandError;
+use crate::key_files::read_public_key;
 
 const ROLES: &str = "Roles";
 

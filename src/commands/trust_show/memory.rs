@@ -8,10 +8,10 @@ use kubepkg_mirror::store::OpenMode;
 use serde_json::{Value, json};
 
 use super::entry_json;
-use crate::flags::Format;
 use crate::commands::repo_config::told;
 use crate::commands::some_store::SomeStore;
 use crate::error::CommandError;
+use crate::flags::Format;
 use crate::interrupt;
 use crate::printer::{Printer, table};
 use crate::state::State;
