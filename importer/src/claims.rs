@@ -135,6 +135,24 @@ fn discovered_packages<'h>(head: &'h Head, pins: &Pins) -> Discovered<'h> {
         .collect()
 }
 
+/// The number of discovered images of each package that has any. `head` has passed [`check`].
+pub fn count_discovered<'h>(
+    head: &'h Head,
+    judged: &[Judged],
+) -> impl Iterator<Item = (&'h PackageName, usize)> {
+    let packages = head.packages.iter();
+    packages
+        .filter(|package| signed_spec(package, judged).is_ok_and(|spec| spec.images.is_empty()))
+        .map(|HeadPackage { name, .. }| {
+            let images = head.images.iter();
+            (
+                name,
+                images.filter(|image| image.packages.contains(name)).count(),
+            )
+        })
+        .filter(|(_, images)| *images > 0)
+}
+
 fn listed_images<'h>(head: &'h Head, discovered: &Discovered<'_>) -> Vec<Listed<'h>> {
     let listed = head.images.iter().filter_map(|image| {
         let mut by = image.packages.clone();

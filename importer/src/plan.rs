@@ -23,6 +23,7 @@ use kubepkg_core::time::Time;
 use kubepkg_core::trust::{CURRENT, KNOWN_ID};
 
 use crate::carried::updated;
+use crate::claims::count_discovered;
 use crate::judge::{is_root, root_number};
 use crate::subjects::Subjects;
 use crate::tags::{Decision, Wish, WishKind, decide};
@@ -347,7 +348,17 @@ pub fn receipt(
     let head = bundle.head();
     let count = |name: &str, n: usize| (name.to_owned(), n as u64);
     let manifests = checked.placements.iter().map(|place| place.manifests.len());
-    let unpinned = (head.images.iter()).filter(|image| !image.pinned && !image.is_unpackaged());
+    let mut counts = BTreeMap::from([
+        count("charts", head.charts.len()),
+        count("trees", head.trees.len()),
+        count("images", head.images.len()),
+        count("referrers", head.referrers.len()),
+        count(Receipt::MANIFESTS, manifests.sum()),
+        count("blobs", head.blobs.len()),
+    ]);
+    for (package, images) in count_discovered(head, &checked.judged) {
+        counts.insert(Receipt::discovered_key(package.as_str()), images as u64);
+    }
     Receipt {
         bundle: bundle.id().to_string(),
         size: bundle.layout().len(),
@@ -362,15 +373,7 @@ pub fn receipt(
                 digest: package.digest,
             })
             .collect(),
-        counts: BTreeMap::from([
-            count("charts", head.charts.len()),
-            count("trees", head.trees.len()),
-            count("images", head.images.len()),
-            count("referrers", head.referrers.len()),
-            count(Receipt::MANIFESTS, manifests.sum()),
-            count(Receipt::UNPINNED, unpinned.count()),
-            count("blobs", head.blobs.len()),
-        ]),
+        counts,
         new_bytes,
         warnings,
         as_of,

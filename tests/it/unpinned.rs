@@ -80,6 +80,44 @@ fn a_discovered_image_cannot_take_a_pinned_tag() {
     import(&publisher, ALLOW).fails(3, "without its tag");
 }
 
+/// Removes `package` from the store, and returns whether `db:1` and `web:1` are left.
+fn images_after_pruning(publisher: &Publisher, package: &str) -> [bool; 2] {
+    let scratch = &publisher.scratch;
+    scratch
+        .run(&[
+            "mirror",
+            "prune",
+            "--store=store",
+            "-y",
+            "--package",
+            package,
+        ])
+        .ok();
+    ["db:1", "web:1"].map(|image| {
+        let image = format!("{}/{image}", publisher.upstream.host());
+        let stat = scratch.run(&["mirror", "stat", "--store=store", &image]);
+        stat.stdout.contains("sha256:")
+    })
+}
+
+#[test]
+fn prune_tells_pinned_and_discovered_images_of_one_bundle_apart() {
+    for (package, left) in [("db@1.0.0", [false, true]), ("web@1.0.0", [true, false])] {
+        let publisher = with_discovered("web", |_| {});
+        import(&publisher, ALLOW).ok();
+        assert_eq!(images_after_pruning(&publisher, package), left, "{package}");
+    }
+}
+
+#[test]
+fn prune_keeps_a_pinned_image_that_was_also_discovered_for_a_kept_package() {
+    let publisher = with_discovered("web", |forge| {
+        forge.head.images[0].packages.push("web".parse().unwrap())
+    });
+    import(&publisher, ALLOW).ok();
+    assert_eq!(images_after_pruning(&publisher, "db@1.0.0"), [true, true]);
+}
+
 #[test]
 fn create_does_not_advise_the_flag_where_import_needs_a_signature() {
     let (publisher, _) = Publisher::of_web();

@@ -213,8 +213,10 @@ impl Receipt {
     /// tag of the bundle. A record without it lists only those that were new to the store.
     pub const MANIFESTS: &str = "manifests";
 
-    /// Key in `counts`: images that packages use but do not pin.
-    pub const UNPINNED: &str = "unpinned";
+    /// Key in `counts`: the images found in the charts of `package`, whose spec lists none.
+    pub fn discovered_key(package: &str) -> String {
+        format!("discovered in {package}")
+    }
 }
 
 /// An index a bundle was judged by.

@@ -45,8 +45,41 @@ impl Import {
         self.receipt.packages.iter().map(Release::from)
     }
 
-    pub(super) fn count(&self, key: &str) -> u64 {
+    fn count(&self, key: &str) -> u64 {
         self.receipt.counts.get(key).copied().unwrap_or_default()
+    }
+
+    /// The number of images that were found in the charts of `release`.
+    pub(super) fn discovered(&self, release: &Release) -> u64 {
+        self.count(&Receipt::discovered_key(&release.name))
+    }
+
+    /// Finds these images in this import's `record`, by the tags that `release` owns. `None` if
+    /// one is missing, because it has no tag or its tag belongs to another package.
+    pub(super) fn discovered_tags<'r>(
+        &self,
+        record: &'r Record,
+        release: &Release,
+        listing: &Listing,
+    ) -> Option<Vec<(&'r RepositoryName, &'r Tag, Digest)>> {
+        let mut tags = Vec::new();
+        for recorded in &record.changes {
+            if let Change::Tag {
+                repository,
+                tag,
+                new: Some(entry),
+            } = &recorded.change
+                && entry
+                    .origin
+                    .as_ref()
+                    .is_some_and(|origin| release.is(origin))
+                && DigestTag::parse(tag.as_str()).is_none()
+                && !listing.pins.iter().any(|pin| pin.repository == *repository)
+            {
+                tags.push((repository, tag, entry.digest));
+            }
+        }
+        (tags.len() as u64 == self.discovered(release)).then_some(tags)
     }
 
     /// Whether the record and the pins of its packages account for everything the bundle named.
@@ -89,26 +122,39 @@ impl Named {
         self.0.get(repository)
     }
 
-    pub(super) fn add_record(&mut self, record: Record) {
-        for recorded in record.changes {
-            match recorded.change {
+    /// Adds a tag and its manifest, as named by commit `number`.
+    pub(super) fn add_image(
+        &mut self,
+        repository: &RepositoryName,
+        tag: &Tag,
+        digest: Digest,
+        number: u64,
+    ) {
+        let named = self.0.entry(repository.clone()).or_default();
+        named.manifests.entry(digest).or_insert(number);
+        named.tags.entry((tag.clone(), digest)).or_insert(number);
+    }
+
+    pub(super) fn add_record(&mut self, record: &Record) {
+        for recorded in &record.changes {
+            match &recorded.change {
                 Change::Manifest {
                     repository,
                     digest,
                     new: Some(_),
                 } => {
-                    let named = self.0.entry(repository).or_default();
-                    named.manifests.entry(digest).or_insert(record.number);
+                    let named = self.0.entry(repository.clone()).or_default();
+                    named.manifests.entry(*digest).or_insert(record.number);
                 }
                 Change::Tag {
                     repository,
                     tag,
                     new: Some(entry),
                 } => {
-                    let named = self.0.entry(repository).or_default();
+                    let named = self.0.entry(repository.clone()).or_default();
                     named
                         .tags
-                        .entry((tag, entry.digest))
+                        .entry((tag.clone(), entry.digest))
                         .or_insert(record.number);
                 }
                 _ => {}

@@ -14,8 +14,6 @@ use super::Release;
 #[derive(Debug)]
 pub(super) struct Listing {
     pub(super) pins: Vec<Pin>,
-    /// The package pins no images, so `bundle create` may have found them in its charts.
-    pub(super) without_images: bool,
     pub(super) withdrawn: bool,
     /// The requirements of all variants.
     pub(super) requires: Vec<Requirement>,
@@ -68,7 +66,6 @@ pub(super) fn listing(index: &Index, release: &Release) -> Option<Listing> {
     let variants = listed.spec().variants.iter();
     Some(Listing {
         pins: found,
-        without_images: !pins.without_images.is_empty(),
         withdrawn: listed.withdrawn.as_ref().is_some_and(Withdrawn::holds),
         requires: variants.flat_map(|v| v.requires.iter().cloned()).collect(),
         provides: listed.spec().provides.clone(),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use kubepkg_core::store::{Cause, Names, Origin, Receipt, StoreError};
+use kubepkg_core::store::{Cause, Names, Origin, Record, StoreError};
 
 use super::imports::{self, Import, Named};
 use super::inventory::Inventory;
@@ -52,22 +52,24 @@ impl Roots {
         };
         roots.keep_versions(&inventory, imports, keep_all);
         for (at, import) in inventory.imports.iter().enumerate() {
-            let named = if roots.needs_all_of(&inventory, import) {
-                &mut roots.named
-            } else if at >= imports.len() {
+            let is_kept = at < imports.len();
+            let unlisted = roots.with_unlisted_content(&inventory, import);
+            if !is_kept && unlisted.is_empty() {
                 continue;
-            } else if import.releases().any(|r| roots.removed.contains(&r)) {
-                &mut roots.named_unless_removed
-            } else {
-                &mut roots.named
-            };
+            }
             // import records are never trimmed, so this fails only if the store was replaced
-            named.add_record(
-                store
-                    .record(import.number)
-                    .await?
-                    .ok_or(ManageError::Busy)?,
-            );
+            let record = store
+                .record(import.number)
+                .await?
+                .ok_or(ManageError::Busy)?;
+            if is_kept && !import.releases().any(|r| roots.removed.contains(&r)) {
+                roots.named.add_record(&record);
+                continue;
+            }
+            if is_kept {
+                roots.named_unless_removed.add_record(&record);
+            }
+            roots.keep_unlisted_content(&inventory, import, &record, &unlisted);
         }
         if keep_all {
             let number = incomplete_record.unwrap_or_default();
@@ -99,18 +101,37 @@ impl Roots {
         }
     }
 
-    /// Whether `import` names a kept version whose content no index fully describes. Anything in
-    /// that import may belong to the version.
-    fn needs_all_of(&self, inventory: &Inventory, import: &Import) -> bool {
-        import.releases().any(|release| {
-            match (self.kept.get(&release), inventory.listings.get(&release)) {
-                (None, _) => false,
-                (Some(_), None) => true,
-                (Some(_), Some(listing)) => {
-                    listing.without_images && import.count(Receipt::UNPINNED) > 0
-                }
+    /// The kept versions for which `import` may have brought content that no index lists.
+    fn with_unlisted_content(&self, inventory: &Inventory, import: &Import) -> Vec<Release> {
+        import
+            .releases()
+            .filter(|release| self.kept.contains_key(release))
+            .filter(|release| {
+                !inventory.listings.contains_key(release) || import.discovered(release) > 0
+            })
+            .collect()
+    }
+
+    /// Keeps the discovered images of `releases`, or the whole import if its record does not
+    /// tell which content is theirs.
+    fn keep_unlisted_content(
+        &mut self,
+        inventory: &Inventory,
+        import: &Import,
+        record: &Record,
+        releases: &[Release],
+    ) {
+        for release in releases {
+            let listing = inventory.listings.get(release);
+            let tags = listing.and_then(|listing| import.discovered_tags(record, release, listing));
+            let Some(tags) = tags else {
+                self.named.add_record(record);
+                return;
+            };
+            for (repository, tag, digest) in tags {
+                self.named.add_image(repository, tag, digest, record.number);
             }
-        })
+        }
     }
 
     /// What `release` pins, as far as an index says.
