@@ -95,15 +95,15 @@ impl Classify for WantError {
                  KEY`)"
             }
             Want::Platform { .. } => {
-                "make the bundle again with that platform too (--platform, repeatable), or \
-                 without --platform"
+                "create the bundle again and add that platform with `bundle create --platform`, or \
+                 omit the flag to carry all platforms"
             }
             Want::Location { .. } => {
-                "ask the publisher why; if it is meant, add the location to the entry and import \
-                 with --trust FILE --change-trust"
+                "ask the publisher why; to allow the location, add it to the trust file and run \
+                 `bundle import --trust FILE --change-trust`"
             }
             Want::Withdrawn { .. } => {
-                "make the bundle again with another version; --allow-withdrawn takes it all the same"
+                "create the bundle again with another version; --allow-withdrawn accepts this one"
             }
         };
         Some(hint.to_owned())

@@ -75,6 +75,10 @@ fn flags(command: &Command) -> impl Iterator<Item = String> {
 #[cfg(test)]
 mod tests {
     use clap::CommandFactory as _;
+    use kubepkg_core::bundle::verify::PlacementError;
+    use kubepkg_core::error::Classify as _;
+    use kubepkg_core::location::CanonicalUrl;
+    use kubepkg_importer::{Want, WantError};
 
     use super::*;
     use crate::cli::Cli;
@@ -93,5 +97,38 @@ mod tests {
         let mixed = filter.apply("check the URL; use --platform=linux/amd64; add --ca-file");
         assert_eq!(mixed.as_deref(), Some("check the URL; add --ca-file"));
         assert_eq!(filter.apply("use --store"), None);
+    }
+
+    #[test]
+    fn hints_for_a_refused_bundle_name_the_command_that_has_their_flag() {
+        let url: CanonicalUrl = "https://example.com/index.yaml".parse().unwrap();
+        let hint = |want| {
+            WantError {
+                problems: vec![want],
+            }
+            .hint()
+        };
+        let platform = Want::Platform {
+            url: url.clone(),
+            what: "web:1".into(),
+            left_out: "linux/arm64".into(),
+            wanted: "linux/arm64".into(),
+        };
+        let location = Want::Location {
+            url,
+            package: "web".parse().unwrap(),
+            what: "web:1".into(),
+        };
+        let tag = PlacementError::Tag {
+            repository: "example.com/web".parse().unwrap(),
+            tag: "1".parse().unwrap(),
+            first: "web".into(),
+            second: "db".into(),
+        };
+        let matches = Cli::command().get_matches_from(["kubepkg", "bundle", "verify", "site.tar"]);
+        let filter = HintFilter::new(&Cli::command(), &matches);
+        for hint in [hint(platform), hint(location), tag.hint()] {
+            assert_eq!(filter.apply(hint.as_ref().unwrap()), hint);
+        }
     }
 }

@@ -44,9 +44,7 @@ pub enum Problem {
         by: String,
     },
     /// A package pins no images and the head does not say so, or the other way round.
-    #[error(
-        "package {0} pins no images; that must be said when the bundle is created (--no-images {0})"
-    )]
+    #[error("package {0} pins no images; confirm that with `bundle create --no-images {0}`")]
     NoImages(PackageName),
     /// The head says that a package has no images, and it has.
     #[error("package {0} is said to have no images, and its signed spec names some")]

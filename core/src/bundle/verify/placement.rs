@@ -153,7 +153,7 @@ impl Classify for PlacementError {
             PlacementError::Meet { .. } => {
                 "carry the two in separate bundles to separate mirrors, or rename one upstream"
             }
-            PlacementError::Tag { .. } => "choose one when the bundle is created: --tag REF=DIGEST",
+            PlacementError::Tag { .. } => "choose one with `bundle create --tag REF=DIGEST`",
             _ => return None,
         };
         Some(text.to_owned())
