@@ -61,10 +61,17 @@ fn split_chart(text: &str, query: &str) -> Result<Chart, String> {
     let form = "write it as https://charts.example.com/NAME@1.2.3 or \
                     oci://registry.example.com/charts/NAME:1.2.3";
     let separator = if text.starts_with("oci://") { ':' } else { '@' };
-    if text.starts_with("oci://") && text.contains('@') {
-        return Err(
-            "an OCI chart is named by its exact version, not by a digest: NAME:1.2.3".to_owned(),
-        );
+    if text.starts_with("oci://")
+        && let Some((_, suffix)) = text.rsplit_once('@')
+    {
+        let why = if suffix.contains('/') {
+            "an oci:// URL cannot hold a login; use `helm registry login` or --registry-config FILE"
+        } else if suffix.contains(':') {
+            "an OCI chart is named by its exact version, not by a digest: NAME:1.2.3"
+        } else {
+            "the version of an OCI chart follows ':', not '@': NAME:1.2.3"
+        };
+        return Err(why.to_owned());
     }
     let (place, version) = text
         .rsplit_once(separator)
@@ -92,6 +99,24 @@ fn chart(repository: &str, name: &str, version: &str) -> Result<Chart, String> {
         name: name.to_owned(),
         version: version.to_owned(),
     })
+}
+
+/// Adds `chart`, unless another URL with the same place in the mirror is there already.
+fn add_chart(charts: &mut BTreeSet<Chart>, chart: Chart) -> Result<(), CommandError> {
+    if let Some(other) = charts.get(&chart)
+        && other.repository.with_secrets() != chart.repository.with_secrets()
+    {
+        let why = format!(
+            "chart {} {} is named by two URLs that differ only in their query or login",
+            shown(&chart.name),
+            shown(&chart.version)
+        );
+        return Err(CommandError::usage(why)
+            .at(&chart.repository)
+            .hint("keep one of them: a mirror stores both under the same name"));
+    }
+    charts.insert(chart);
+    Ok(())
 }
 
 impl FromStr for FileArgument {
@@ -125,14 +150,13 @@ impl UnpackagedFlags {
     pub fn read(&self, any_platform: bool, printer: &Printer) -> anyhow::Result<Unpackaged> {
         let mut all = Unpackaged {
             images: self.image.iter().cloned().collect(),
-            charts: self
-                .chart
-                .iter()
-                .map(|text| parse_chart(text))
-                .collect::<Result<_, _>>()?,
+            charts: BTreeSet::new(),
             wanted: BTreeSet::new(),
             files: Vec::new(),
         };
+        for text in &self.chart {
+            add_chart(&mut all.charts, parse_chart(text)?)?;
+        }
         for file in &self.file {
             if !all.files.contains(&file.0) {
                 all.files.push(file.0.clone());
@@ -167,7 +191,7 @@ impl UnpackagedFlags {
                 ));
             }
             for listed in &list.charts {
-                all.charts.insert(listed_chart(file, listed)?);
+                add_chart(&mut all.charts, listed_chart(file, listed)?)?;
             }
         }
         Ok(all)
@@ -239,6 +263,29 @@ mod tests {
         ] {
             assert!(parse_chart(bad).is_err(), "{bad}");
         }
+    }
+
+    #[test]
+    fn an_at_sign_in_an_oci_chart_is_explained_by_what_follows_it() {
+        for (text, reason) in [
+            ("oci://r.example.com/web@0.1.0", "follows ':', not '@'"),
+            ("oci://r.example.com/web@sha256:00", "not by a digest"),
+            ("oci://ann:pw@r.example.com/web:1", "cannot hold a login"),
+        ] {
+            let error = parse_chart(text).unwrap_err().to_string();
+            assert!(error.contains(reason), "{error}");
+        }
+    }
+
+    #[test]
+    fn one_chart_with_two_queries_is_refused_without_showing_them() {
+        let mut charts = BTreeSet::new();
+        let mut add = |text| add_chart(&mut charts, parse_chart(text).unwrap());
+        add("https://example.com/web@1?token=a").unwrap();
+        add("https://example.com/web@1?token=a").unwrap();
+        let error = add("https://example.com/web@1?token=b").unwrap_err();
+        assert!(error.to_string().contains("differ only in their query"));
+        assert!(!format!("{error:?}").contains("token"));
     }
 
     #[test]
