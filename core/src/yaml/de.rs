@@ -191,11 +191,8 @@ impl<'a> De<'a> {
                 Policy::Strict(text) => match exact {
                     Some(field) => known.push((field, node)),
                     None => {
-                        let problem = Problem::UnknownMember {
-                            name: shown(key),
-                            known: fields,
-                        };
-                        return Err(Fault::new(0, problem).at(key_offset(text, key, node)));
+                        let fault: Fault = serde::de::Error::unknown_field(key, fields);
+                        return Err(fault.at(key_offset(text, key, node)));
                     }
                 },
                 Policy::Go(notes) => {

@@ -61,17 +61,6 @@ pub enum Problem {
     /// A member that does not exist.
     #[error("unknown member \"{0}\"")]
     Unknown(String),
-    /// A member that does not exist, with those that do.
-    #[error("unknown member \"{name}\"; known here: {}", known.join(", "))]
-    UnknownMember {
-        /// The member as written.
-        name: String,
-        /// The members allowed in its place.
-        known: &'static [&'static str],
-    },
-    /// A setting without a value.
-    #[error("there is no value; write one, or remove the line to use the default")]
-    EmptySetting,
     /// A scalar that must be quoted (or written differently) to mean one thing to all readers.
     #[error("unquoted, {raw} is {reading}; write {better}")]
     Unquoted {
@@ -85,8 +74,8 @@ pub enum Problem {
     /// There is no document at all.
     #[error("the file is empty")]
     NoDocument,
-    /// Text is wanted and there is nothing.
-    #[error("there is no value: write \"\" or leave the member out")]
+    /// A member or list entry without a value.
+    #[error("there is no value; write one, or remove the line")]
     Empty,
     /// A value of another type is wanted.
     #[error("{wanted} is wanted, not {found}")]
@@ -140,15 +129,34 @@ pub(super) struct Fault {
     /// Innermost first.
     path: Vec<String>,
     problem: Box<Problem>,
+    /// For [`Problem::Unknown`], the members allowed in its place.
+    known: &'static [&'static str],
 }
 
 impl Fault {
     pub(super) fn new(at: u32, problem: Problem) -> Fault {
         Fault {
             at: Some(at),
+            ..Fault::unplaced(problem)
+        }
+    }
+
+    fn unplaced(problem: Problem) -> Fault {
+        Fault {
+            at: None,
             path: Vec::new(),
             problem: Box::new(problem),
+            known: &[],
         }
+    }
+
+    /// Adds the known members to the message about an unknown one.
+    pub(super) fn listing_members(mut self) -> Fault {
+        if !self.known.is_empty() {
+            let message = format!("{}; known here: {}", self.problem, self.known.join(", "));
+            *self.problem = Problem::Other(message);
+        }
+        self
     }
 
     /// The same fault seen from the member or element it lies in.
@@ -192,33 +200,24 @@ impl std::error::Error for Fault {}
 
 impl serde::de::Error for Fault {
     fn custom<T: fmt::Display>(message: T) -> Fault {
-        Fault {
-            at: None,
-            path: Vec::new(),
-            problem: Box::new(Problem::Other(message.to_string())),
-        }
+        Fault::unplaced(Problem::Other(message.to_string()))
     }
 
     fn invalid_type(found: serde::de::Unexpected<'_>, wanted: &dyn serde::de::Expected) -> Fault {
-        Fault {
-            at: None,
-            path: Vec::new(),
-            problem: Box::new(Problem::Type {
-                wanted: wanted.to_string(),
-                found: shown(&found.to_string()),
-            }),
-        }
+        Fault::unplaced(Problem::Type {
+            wanted: wanted.to_string(),
+            found: shown(&found.to_string()),
+        })
     }
 
     fn invalid_value(found: serde::de::Unexpected<'_>, wanted: &dyn serde::de::Expected) -> Fault {
         Fault::invalid_type(found, wanted)
     }
 
-    fn unknown_field(field: &str, _expected: &'static [&'static str]) -> Fault {
+    fn unknown_field(field: &str, known: &'static [&'static str]) -> Fault {
         Fault {
-            at: None,
-            path: Vec::new(),
-            problem: Box::new(Problem::Unknown(shown(field))),
+            known,
+            ..Fault::unplaced(Problem::Unknown(shown(field)))
         }
     }
 }

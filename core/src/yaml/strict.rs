@@ -27,7 +27,8 @@ pub fn from_str_within<T: DeserializeOwned>(text: &str, limits: &Limits) -> Resu
     single_document(&text, limits)?.read()
 }
 
-/// Reads a settings file: like [`from_str`], but every empty value is an error.
+/// Reads a settings file: like [`from_str`], but every empty value is an error, and an unknown
+/// member is a [`Problem::Other`] that lists the known ones.
 ///
 /// Commenting out the entries of `push:` or `approvals:` must not switch the check off, as it
 /// would if empty meant unset. An explicit `[]` or `{}` is a value.
@@ -37,7 +38,7 @@ pub fn settings<T: DeserializeOwned>(text: &str) -> Result<T, YamlError> {
     let document = single_document(&text, &limits)?;
     match first_empty(&text, document.root(), 0) {
         Some(fault) => Err(fault.into_error(&text)),
-        None => document.read(),
+        None => document.read_listing_members(),
     }
 }
 
@@ -59,7 +60,7 @@ fn first_empty(text: &str, node: &Node<'_>, at: usize) -> Option<Fault> {
                 Some(first_empty(text, value, at)?.under(key, value.at))
             })
             .min_by_key(|fault| fault.at),
-        _ => is_empty(node).then(|| Fault::new(0, Problem::EmptySetting).at(at)),
+        _ => is_empty(node).then(|| Fault::new(0, Problem::Empty).at(at)),
     }
 }
 
@@ -132,16 +133,25 @@ impl Document<'_> {
 
     /// Reads a `T`, refusing whatever readers could disagree on.
     pub fn read<T: DeserializeOwned>(&self) -> Result<T, YamlError> {
-        self.flaw()
-            .map_or(Ok(()), Err)
-            .and_then(|()| {
-                let policy = Policy::Strict(self.text);
-                T::deserialize(De {
-                    node: &self.tree.root,
-                    policy: &policy,
-                })
-            })
+        self.deserialize()
             .map_err(|fault| fault.into_error(self.text))
+    }
+
+    /// Like [`Document::read`], but reports an unknown member as a [`Problem::Other`] that lists
+    /// the known ones.
+    pub(crate) fn read_listing_members<T: DeserializeOwned>(&self) -> Result<T, YamlError> {
+        self.deserialize()
+            .map_err(|fault| fault.listing_members().into_error(self.text))
+    }
+
+    fn deserialize<T: DeserializeOwned>(&self) -> Result<T, Fault> {
+        if let Some(flaw) = self.flaw() {
+            return Err(flaw);
+        }
+        T::deserialize(De {
+            node: &self.tree.root,
+            policy: &Policy::Strict(self.text),
+        })
     }
 
     fn flaw(&self) -> Option<Fault> {
@@ -247,7 +257,7 @@ mod tests {
             ("{count: 1,\n more: null}", 2, "more"),
         ] {
             let error = settings::<Settings>(text).unwrap_err();
-            assert_eq!(*error.problem, Problem::EmptySetting, "{text}");
+            assert_eq!(*error.problem, Problem::Empty, "{text}");
             assert_eq!(
                 (error.line, error.path.as_str()),
                 (Some(line), path),
@@ -255,6 +265,16 @@ mod tests {
             );
         }
         assert!(settings::<Settings>("more: {a: []}").is_ok());
+    }
+
+    #[test]
+    fn an_unknown_member_can_be_matched_and_settings_list_the_known_ones() {
+        let error = from_str::<Settings>("a: 1").unwrap_err();
+        assert_eq!(*error.problem, Problem::Unknown("a".to_owned()));
+        assert_eq!(
+            settings::<Settings>("a: 1").unwrap_err().to_string(),
+            "line 1: unknown member \"a\"; known here: name, count, on, mode, more"
+        );
     }
 
     #[test]
@@ -270,7 +290,7 @@ mod tests {
             ),
             (
                 "name:",
-                "line 1: name: there is no value: write \"\" or leave the member out",
+                "line 1: name: there is no value; write one, or remove the line",
             ),
             (
                 "count: 010",
@@ -283,7 +303,7 @@ mod tests {
             ("on: true", "line 1: unquoted, on is true; write \"on\""),
             (
                 "count: 1\na:\n  # a\n  a: 1",
-                "line 2: unknown member \"a\"; known here: name, count, on, mode, more",
+                "line 2: unknown member \"a\"",
             ),
             ("name: [x]", "line 1: name: text is wanted, not a list"),
             (

@@ -67,7 +67,7 @@ impl SourceFile {
             parsed.sources.push(Found {
                 file: file.to_owned(),
                 line,
-                source: document.read().map_err(invalid)?,
+                source: document.read_listing_members().map_err(invalid)?,
             });
         }
         Ok(parsed)
