@@ -158,7 +158,8 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
             say_tls(spoken, printer);
         }
         say_pushes(&arguments, &gate, &store, printer);
-        for doubt in gate.doubts() {
+        let missed = gate.missed_files(&store.source(), &names).await;
+        for doubt in gate.doubts().into_iter().chain(missed) {
             printer.warn(&placed(&doubt));
         }
         warn_of_unknown_address(&arguments, &gate, printer);

@@ -330,3 +330,41 @@ fn rules_apply_to_the_urls_of_charts_and_package_repositories() {
         "{page}"
     );
 }
+
+#[test]
+fn a_rule_that_just_misses_a_file_gets_a_warning_with_the_path_to_write() {
+    let scratch = store_with_files();
+    let check = [
+        "mirror",
+        "serve",
+        "--check",
+        "--store=s",
+        "--access=access.yaml",
+        "--listen=127.0.0.1:0",
+    ];
+    let rule = |path: &str| format!("- {{path: {path}, pull: [alice]}}\n");
+    for (path, meant) in [
+        ("files.kubepkg.dev/secret", "secret/**"),
+        ("files/secret", "secret/**"),
+        ("secret/**", "secret/**"),
+        ("secret", "secret/**"),
+        (PUBLIC, PUBLIC),
+    ] {
+        let advice = format!("to hide it, write files.kubepkg.dev/{meant}");
+        let mirror = serve(&scratch, &format!("rules:\n{}", rule(path)));
+        assert!(
+            mirror.process.line("does not hide").ends_with(&advice),
+            "{path}"
+        );
+        scratch.run(&check).ok().says(&advice);
+    }
+    for rules in [
+        format!("{ONLY_ALICE}{}", rule("secret/**")),
+        format!("rules:\n{}", rule("team/**")),
+        format!("rules:\n{}", rule("files.kubepkg.dev/secret-santa.txt")),
+    ] {
+        write_rules(&scratch, &rules);
+        let said = scratch.run(&check).ok().stderr;
+        assert!(!said.contains("does not hide"), "{said}");
+    }
+}

@@ -13,8 +13,8 @@ use kubepkg_core::file::{self, FileName};
 use kubepkg_core::name::RepositoryName;
 use kubepkg_core::store::Names;
 
-use super::pattern::Resource;
-use super::{Action, Decision, Gate, Who};
+use super::pattern::{Match, Resource};
+use super::{AccessError, Action, Decision, Gate, Who};
 use crate::http::read_file_name;
 use crate::source::Source;
 
@@ -63,6 +63,41 @@ impl Gate {
     pub fn needs_file_name(&self, repository: &RepositoryName) -> bool {
         let resource = self.file_names.resolve(repository.as_str());
         matches!(resource, Resource::UnknownFile(_)) && self.settings().rules.may_match(&resource)
+    }
+
+    /// Warnings about pull rules that seem meant for a file in the store but do not match it.
+    pub async fn missed_files(&self, source: &Arc<dyn Source>, names: &Names) -> Vec<AccessError> {
+        let Some(path) = &self.files.rules else {
+            return Vec::new();
+        };
+        let settings = self.settings();
+        let corrections = settings.rules.file_corrections();
+        let may_be_meant = |repository: &&RepositoryName| {
+            let resource = Resource::at(repository.as_str());
+            matches!(resource, Resource::UnknownFile(_))
+                && corrections
+                    .iter()
+                    .any(|(_, path)| path.matches(&resource) != Match::No)
+        };
+        let meant: Vec<_> = names
+            .repositories
+            .keys()
+            .filter(may_be_meant)
+            .cloned()
+            .collect();
+        self.load_file_names(source, names, meant.clone()).await;
+        let files: Vec<_> = meant
+            .iter()
+            .map(|name| self.file_names.resolve(name.as_str()))
+            .collect();
+        let missed = settings.rules.missed_files(&files).into_iter();
+        missed
+            .map(|(place, why)| AccessError::Meaning {
+                path: path.clone(),
+                place,
+                why,
+            })
+            .collect()
     }
 
     /// Loads the names of the files in `repositories`. A name that cannot be read stays unknown.

@@ -107,6 +107,25 @@ impl Pattern {
         (path != written).then(|| Pattern::split(&path))
     }
 
+    /// What this pattern would be if it was meant for carried files and lacks their host, a final
+    /// `**`, or both. The closest comes first.
+    pub(super) fn file_corrections(&self) -> Vec<Pattern> {
+        let mut exact = self.clone();
+        match self.elements.first().map(String::as_str) {
+            None | Some("*") => return Vec::new(),
+            Some(file::HOST) => {}
+            Some(_) => exact.elements.insert(0, file::HOST.to_owned()),
+        }
+        let folder = Pattern {
+            recursive: true,
+            ..exact.clone()
+        };
+        [exact, folder]
+            .into_iter()
+            .filter(|other| other != self)
+            .collect()
+    }
+
     pub(super) fn matches_everything(&self) -> bool {
         self.recursive && self.elements.is_empty()
     }

@@ -1,5 +1,7 @@
 //! Who may do what where: the first rule whose path fits a repository decides.
 
+mod missed_files;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use kubepkg_core::yaml::{YamlError, strict};

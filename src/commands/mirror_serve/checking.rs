@@ -18,13 +18,18 @@ use crate::units::{count, size, span};
 /// Says what a start would do; its error is the first thing that would keep it from that.
 pub fn run(arguments: &Arguments, printer: &Printer) -> anyhow::Result<()> {
     let mut said = Said::default();
-    places::look(arguments, printer, &mut said);
+    let mut files = arguments.logins.files(arguments);
+    let key = token_key(&mut files);
+    let gate = arguments.logins.open(arguments, files);
+    places::look(arguments, gate.as_ref().ok(), printer, &mut said);
     listening(arguments, &mut said);
     if let Some(url) = &arguments.external_url {
         said.row("known as", url);
     }
     tls::look(arguments, &mut said);
-    logins(arguments, printer, &mut said);
+    if let Some(gate) = said.found("logins", gate) {
+        logins(arguments, &gate, &key, printer, &mut said);
+    }
     keeping(arguments, &mut said);
     said.row("log", "standard error; no file is written");
     let rows = said.rows.join("\n");
@@ -99,13 +104,7 @@ fn listening(arguments: &Arguments, said: &mut Said) {
     }
 }
 
-fn logins(arguments: &Arguments, printer: &Printer, said: &mut Said) {
-    let mut files = arguments.logins.files(arguments);
-    let key = token_key(&mut files);
-    let opened = arguments.logins.open(arguments, files);
-    let Some(gate) = said.found("logins", opened) else {
-        return;
-    };
+fn logins(arguments: &Arguments, gate: &Gate, key: &str, printer: &Printer, said: &mut Said) {
     let users = gate.users();
     said.row(
         "users",
@@ -122,8 +121,8 @@ fn logins(arguments: &Arguments, printer: &Printer, said: &mut Said) {
             false => "as the rules say",
         },
     );
-    said.row("pushing", pushing(arguments, &gate));
-    warn_of_unknown_address(arguments, &gate, printer);
+    said.row("pushing", pushing(arguments, gate));
+    warn_of_unknown_address(arguments, gate, printer);
     // a mirror that runs only warns of it: users come and go
     for doubt in gate.doubts() {
         said.row("rules", placed(&doubt));

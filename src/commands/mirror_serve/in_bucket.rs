@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use kubepkg_core::store::{Names, StoreError};
 use kubepkg_mirror::bucket::{Bucket, BucketMode, BucketStore, Spool};
+use kubepkg_mirror::source::Source;
 use kubepkg_mirror::store::{FileStore, OpenMode};
 
 use super::super::{bucket_place, store_folder};
@@ -26,6 +27,14 @@ impl Opened {
         match self {
             Opened::Folder(store) => store.names().await,
             Opened::Bucket(store, _) => store.names().await,
+        }
+    }
+
+    /// The store, for reading.
+    pub fn source(&self) -> Arc<dyn Source> {
+        match self {
+            Opened::Folder(store) => Arc::new(store.clone()),
+            Opened::Bucket(store, _) => Arc::new(store.clone()),
         }
     }
 
