@@ -1,5 +1,4 @@
-//! What hurt users of similar tools (`tests/lessons.md`): every promise there names a test that is
-//! there, and here are those that have no better place.
+//! Checks that the tests named in `tests/lessons.md` exist, and holds those that fit no other file.
 
 use std::path::Path;
 
@@ -9,24 +8,24 @@ use kubepkg_test_support::{ImageBuilder, Package};
 use crate::publisher::Publisher;
 
 #[test]
-fn every_lesson_names_a_test_that_is_there() {
+fn every_promise_names_an_existing_test() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
     let page = std::fs::read_to_string(root.join("tests/lessons.md")).unwrap();
     let mut lessons = 0;
     for line in page.lines().filter(|line| line.starts_with("| ")) {
         let inner = line.trim_start_matches("| ").trim_end_matches(" |");
-        let [number, _, _, test] = inner.split(" |").map(str::trim).collect::<Vec<_>>()[..] else {
-            panic!("not four columns: {line}");
+        let [promise, test] = inner.split(" |").map(str::trim).collect::<Vec<_>>()[..] else {
+            panic!("not two columns: {line}");
         };
-        if number == "No." {
+        if promise == "Promise" {
             continue;
         }
-        assert!(number.parse::<u32>().is_ok(), "no number: {line}");
+        assert!(!promise.is_empty(), "no promise: {line}");
         let (file, name) = test.split_once(' ').expect(line);
         let source = std::fs::read_to_string(root.join(file)).expect(file);
         let there = match file.ends_with(".rs") {
             true => source.contains(&format!("fn {name}(")),
-            // a script calls it as well
+            // A script must both define and call it.
             false => source.contains(&format!("\n{name}() {{")) && source.matches(name).count() > 1,
         };
         assert!(there, "{file} has no test {name}");
