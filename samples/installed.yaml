@@ -14,7 +14,7 @@ packages:
     requires:
       - {package: cert-manager, version: ~1.21}
 ---
-# A source written by hand wins over repositories.
+# A local PackageSource takes precedence over repositories.
 apiVersion: kubepkg.dev/v1
 kind: PackageSource
 metadata:

@@ -1,7 +1,7 @@
-# Who may do what with which repositories of a mirror: kubepkg mirror serve --access mirror-access.yaml
+# Access rules for a mirror: kubepkg mirror serve --access mirror-access.yaml
 #
-# The first rule whose path fits decides. What it leaves out (pull, push, delete) is as without
-# a rule: everybody pulls, users push and delete. `delete` is as `push` unless it is given.
+# The first rule whose path matches decides. An omitted action has its default: everyone pulls,
+# and users push. An omitted `delete` follows `push`.
 #
 # path   one repository, or all below with /** at the end; * is any one element
 # names  users, groups, `users` (everybody with a login), `anyone` (without one too)
@@ -17,21 +17,21 @@ groups:
   team: [alice, bob]
 
 rules:
-# what came with a bundle is not overwritten by hand
+# Nobody overwrites imported images.
 - path: docker.io/**
   push: []
-# the team's own images: only it pulls them, only its robot pushes
+# The team's images: the team pulls, and only CI pushes.
 - path: registry.example.com/team/**
   pull: [team, ci]
   push: [ci]
   delete: [alice]
-# carried files, by the name they have below /files/
+# Carried files, by their names under /files/.
 - path: files.kubepkg.dev/licences/**
   pull: [team]
   push: []
-# a place for everybody to try things
+# Everyone may push here, even without a login.
 - path: sandbox/**
   push: [anyone]
-# and nobody pushes anywhere else:
+# To forbid all other pushes:
 # - path: "**"
 #   push: []

@@ -8,7 +8,7 @@
 #
 # The same commands bring the next bundle. The store knows the key by then; another one is refused.
 #
-# The folder of the node (hostPath) is not possible where the namespace is held to the Pod Security level
+# A hostPath volume is refused if the namespace enforces the Pod Security level
 # `baseline` or `restricted`; the mirror itself is within `restricted`.
 apiVersion: batch/v1
 kind: Job
@@ -26,7 +26,7 @@ spec:
       restartPolicy: Never
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # both use the volume, which one node has
+      # runs on the mirror's node, because both mount the volume
       affinity:
         podAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:

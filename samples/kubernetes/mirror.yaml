@@ -28,7 +28,7 @@ kind: Namespace
 metadata:
   name: kubepkg-mirror
 ---
-# Changes are not seen by the running mirror: kubectl -n kubepkg-mirror rollout restart deployment/kubepkg-mirror
+# After a change, restart the mirror: kubectl -n kubepkg-mirror rollout restart deployment/kubepkg-mirror
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -42,7 +42,7 @@ data:
     store: /data/store
     listen:
     - 0.0.0.0:5000
-    # A certificate it makes and keeps in the store, for the names clients know it by: addresses of
+    # A self-signed certificate, kept in the store, for the names that clients use: addresses of
     # nodes, and its names within the cluster.
     selfSigned:
     - 10.0.0.5
@@ -53,13 +53,13 @@ data:
     #   kubectl -n kubepkg-mirror create secret tls kubepkg-mirror-tls --cert=mirror.crt --key=mirror.key
     # tlsCert: /tls/tls.crt
     # tlsKey: /tls/tls.key
-    # By a node's port all clients have the address of a node.
+    # Through a NodePort, all clients have the address of a node.
     loginFailures: 200
     stopWithin: 18s
     logFormat: json
 ---
-# As large as what is carried in, twice over while an old version is not collected yet. The pod's fsGroup gives the
-# volume to the mirror; a hostPath volume, and some of NFS, are given by hand: chown 65532:65532.
+# Allow twice the size of your content, because old versions stay until garbage collection. fsGroup makes the
+# volume writable. For hostPath and some NFS volumes, set the owner yourself: chown 65532:65532.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -80,7 +80,7 @@ metadata:
     app.kubernetes.io/name: kubepkg-mirror
 spec:
   replicas: 1
-  # the new one opens the store when the old one has closed it
+  # the old pod must close the store before the new one opens it
   strategy:
     type: Recreate
   selector:
@@ -93,14 +93,14 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # longer than stopWithin and what comes after it
+      # longer than stopWithin plus cleanup
       terminationGracePeriodSeconds: 45
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
-        # not every file of a large store at every start
+        # avoids a chown of every file of a large store at every start
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
@@ -112,7 +112,7 @@ spec:
           ports:
             - name: registry
               containerPort: 5000
-          # until the names of a large store are read
+          # allows time to load a large store
           startupProbe:
             httpGet:
               path: /livez
@@ -126,7 +126,7 @@ spec:
               port: registry
               scheme: HTTPS
             periodSeconds: 10
-            # a file is written within five seconds, or it is said that it is not
+            # the check waits up to five seconds for a test write
             timeoutSeconds: 7
           livenessProbe:
             httpGet:
@@ -165,10 +165,10 @@ spec:
         - name: tls
           secret:
             secretName: kubepkg-mirror-tls
-            # with selfSigned there is none
+            # not needed with selfSigned
             optional: true
 ---
-# Nodes have no names of the cluster's DNS: they pull by a port of every node.
+# Nodes do not use the cluster's DNS, so they pull through a NodePort.
 apiVersion: v1
 kind: Service
 metadata:
@@ -184,7 +184,7 @@ spec:
       targetPort: registry
       nodePort: 30500
 ---
-# Everybody may ask it, it asks nobody. Without a network plugin that heeds policies this does nothing.
+# Allows all clients and no outgoing traffic. Needs a network plugin that enforces policies.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

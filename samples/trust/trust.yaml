@@ -1,9 +1,9 @@
 # Who is trusted for which repository: for `--trust samples/trust/trust.yaml`.
-# Keys are PEM texts or the names of files beside this one. The keys here belong to nobody.
+# Keys are PEM texts or the names of files beside this one. The keys here are only examples.
 apiVersion: kubepkg.dev/v1
 kind: Trust
 entries:
-  # A repository with a root of trust: its keys change without anybody being told.
+  # A repository with a root of trust: its keys can change without a change to this file.
   - id: main
     url: https://packages.example.com/index.yaml
     root:
@@ -15,7 +15,7 @@ entries:
       - registry.example.com/library
     # An image that lacks one of these gets a warning.
     platforms: [linux/amd64, linux/arm64]
-    # Versions that too few of these approved (`trust sign --approve`) are left out.
+    # Versions without enough approvals (`trust sign --approve`) from these keys are left out.
     approvals:
       keys: [ann.pub, bob.pub]
       threshold: 1
@@ -23,6 +23,6 @@ entries:
     # bundleSigners:
     #   keys: [bob.pub]
     #   threshold: 1
-  # One with plain keys: any one of them is enough.
+  # A repository with plain keys: any one of them is enough.
   - url: https://team.example.com/index.yaml
     keys: [release.pub]
