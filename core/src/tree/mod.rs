@@ -5,6 +5,7 @@
 //! the digest of its archive before compression, as another program compresses it differently.
 
 mod artifact;
+mod compose;
 mod files;
 mod gzip;
 mod pack;
@@ -18,7 +19,8 @@ use std::path::PathBuf;
 use crate::error::{Classify, Kind, shown};
 
 pub use artifact::{Artifact, CONTENT_DIGEST, artifact, content_digest, layer};
-pub use pack::{Packed, pack};
+pub use compose::compose;
+pub use pack::{Packed, pack, pack_files};
 pub use read::read_files;
 pub use unpacked::Unpacked;
 

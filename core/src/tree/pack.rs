@@ -1,5 +1,6 @@
 //! A folder as the one layer of its artifact.
 
+use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
@@ -72,6 +73,22 @@ pub fn pack(folder: &Path, out: impl Write) -> Result<Packed, TreeError> {
         files: files.len(),
         bytes,
     })
+}
+
+/// Packs `files` below the folder `root` into a `.tgz`. The same files give the same bytes.
+///
+/// # Errors
+/// The compressor fails.
+pub fn pack_files(root: &str, files: &BTreeMap<String, Vec<u8>>) -> io::Result<Vec<u8>> {
+    let mut gzip = Gzip::new(Vec::new())?;
+    for (path, content) in files {
+        let size = content.len() as u64;
+        gzip.write(&header(&format!("{root}/{path}"), size, PLAIN))?;
+        gzip.write(content)?;
+        gzip.write(&[0; BLOCK][..padding(size)])?;
+    }
+    gzip.write(&END)?;
+    gzip.finish()
 }
 
 /// The archive on its way, hashed on both sides of the compressor.

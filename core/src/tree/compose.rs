@@ -1,19 +1,25 @@
 //! Builds the chart of a component from a package tree.
 
-use kubepkg_core::api::{Component, Library, Variant};
-use kubepkg_core::error::shown;
+use std::collections::BTreeMap;
 
-use super::{ChartContent, Files};
+use crate::api::{Component, Library, Variant};
+use crate::error::shown;
+
+/// File contents by relative path.
+type Files = BTreeMap<String, Vec<u8>>;
 
 /// Returns the chart of `component` below `root`, with its libraries, and the values to apply.
 ///
-/// The first of the component's values files replaces `values.yaml`; the others are merged in.
-pub fn chart(
+/// The first of the component's values files replaces `values.yaml`; the caller merges the others.
+///
+/// # Errors
+/// The tree lacks the chart, a library or a values file.
+pub fn compose(
     tree: &Files,
     root: &str,
     variant: &Variant,
     component: &Component,
-) -> Result<(ChartContent, Vec<Vec<u8>>), String> {
+) -> Result<(Files, Vec<Vec<u8>>), String> {
     let missing = |what: &str| {
         format!(
             "the package tree lacks {} for component {}",
@@ -31,9 +37,13 @@ pub fn chart(
             .iter()
             .find(|library| library_name(library) == name);
         let library = library.ok_or_else(|| missing(&format!("library {name}")))?;
+        let library = folder(tree, root, &library.path);
+        if library.is_empty() {
+            return Err(missing(&format!("library {name}")));
+        }
         // Helm reads a subchart's name from its Chart.yaml, so the package's text stays out of paths.
         files.retain(|path, _| !path.starts_with(&format!("charts/{name}/")));
-        for (path, content) in folder(tree, root, &library.path) {
+        for (path, content) in library {
             files.insert(format!("charts/library-{n}/{path}"), content);
         }
     }
@@ -45,7 +55,7 @@ pub fn chart(
     if !values.is_empty() {
         files.insert("values.yaml".to_owned(), values.remove(0));
     }
-    Ok((ChartContent::Files(files), values))
+    Ok((files, values))
 }
 
 fn library_name(library: &Library) -> &str {
@@ -87,16 +97,13 @@ mod tests {
             "p/lib/common/Chart.yaml",
         ];
         let tree: Files = paths.map(|path| (path.to_owned(), path.into())).into();
-        let variant: Variant = kubepkg_core::yaml::strict::from_str(
+        let variant: Variant = crate::yaml::strict::from_str(
             "name: default\nlibraries: [{path: lib/common}]\ncomponents:\n\
              - {name: web, path: ./web/, libraries: [common], valuesFiles: [a.yaml, b.yaml]}\n",
         )
         .unwrap();
         let component = &variant.components[0];
-        let Ok((ChartContent::Files(files), values)) = chart(&tree, "/p", &variant, component)
-        else {
-            panic!("no chart");
-        };
+        let (files, values) = compose(&tree, "/p", &variant, component).unwrap();
         assert_eq!(files.len(), 5);
         assert_eq!(files["values.yaml"], b"p/web/a.yaml");
         assert_eq!(
@@ -104,7 +111,7 @@ mod tests {
             b"p/lib/common/Chart.yaml"
         );
         assert_eq!(values, [b"p/web/b.yaml"]);
-        let error = chart(&tree, "other", &variant, component).unwrap_err();
+        let error = compose(&tree, "other", &variant, component).unwrap_err();
         assert_eq!(error, "the package tree lacks Chart.yaml for component web");
     }
 }
