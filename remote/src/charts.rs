@@ -10,7 +10,8 @@ use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::manifest::Manifest;
 use kubepkg_core::{Descriptor, Digest, Reference};
 
-use self::address::{Address, resolve, version_tag};
+pub(crate) use self::address::version_tag;
+use self::address::{Address, resolve};
 pub(crate) use self::index::HelmIndexes;
 use self::index::LoadedIndex;
 use crate::client::Client;
@@ -118,6 +119,29 @@ impl Client {
             oci: archive.oci,
             provenance: archive.provenance,
         })
+    }
+
+    /// Fetches only the archive of a chart. If there is a mirror, no request goes upstream, even
+    /// when the mirror lacks the chart.
+    ///
+    /// A mirror is asked for `pin` first, so a moved tag does not matter. Otherwise this returns
+    /// what `version` names, and the caller compares that with the pin.
+    ///
+    /// # Errors
+    /// As [`Client::chart`].
+    pub async fn chart_archive(
+        &self,
+        repository: &CanonicalUrl,
+        name: &str,
+        version: &str,
+        pin: Option<&Digest>,
+    ) -> Result<Bytes, RemoteError> {
+        let Some(mirror) = self.mirror_for(repository) else {
+            return Ok(self.chart(repository, name, version).await?.archive);
+        };
+        self.registry()
+            .mirrored_chart(mirror, repository, name, version, pin)
+            .await
     }
 
     /// Downloads the archive from the first of `urls` that has it.

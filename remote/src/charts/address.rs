@@ -12,7 +12,7 @@ pub(super) enum Address {
 }
 
 /// OCI tags cannot hold `+`; Helm writes `_` for it.
-pub(super) fn version_tag(version: &str) -> String {
+pub(crate) fn version_tag(version: &str) -> String {
     version.replace('+', "_")
 }
 

@@ -133,8 +133,13 @@ impl Routes<'_> {
     fn through(&self, mirror: &Mirror, reference: &Reference) -> Result<Endpoint, RemoteError> {
         let repository = mirror_image(reference)
             .map_err(|e| RemoteError::new(reference.repository(), Fault::Location(e)))?;
+        Ok(self.in_mirror(mirror, repository.as_str()))
+    }
+
+    /// The mirror's own repository `repository`.
+    pub(crate) fn in_mirror(&self, mirror: &Mirror, repository: &str) -> Endpoint {
         let repository = format!("{}{repository}", mirror.prefix);
-        Ok(Endpoint {
+        Endpoint {
             scheme: mirror.scheme,
             host: mirror.host.clone(),
             base: API.to_owned(),
@@ -146,7 +151,7 @@ impl Routes<'_> {
             detect_tls: mirror.detect_tls,
             push: false,
             through: Some(mirror.shown()),
-        })
+        }
     }
 
     fn direct(&self, reference: &Reference) -> Endpoint {

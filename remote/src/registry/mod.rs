@@ -11,6 +11,7 @@ mod blob;
 mod challenge;
 mod endpoint;
 mod expected;
+mod mirrored_chart;
 mod push;
 mod referrers;
 mod servers;
