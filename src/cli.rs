@@ -81,6 +81,13 @@ pub enum Verb {
     Search(commands::search::Arguments),
     /// Show what installing packages would change
     Plan(commands::plan::Arguments),
+    /// Run the operator that installs packages in a cluster
+    #[cfg(feature = "operator")]
+    #[command(subcommand)]
+    Operator(commands::operator::OperatorVerb),
+    /// Print the CustomResourceDefinitions that the operator needs
+    #[cfg(feature = "operator")]
+    Crds(commands::operator::crds::Arguments),
     /// Show the version and the formats this kubepkg reads and writes
     Version(commands::version::Arguments),
 }
@@ -206,6 +213,8 @@ impl Verb {
             Verb::Mirror(MirrorVerb::Prune(arguments)) => &arguments.reporting,
             Verb::Mirror(MirrorVerb::Backup(arguments)) => &arguments.reporting,
             Verb::Mirror(MirrorVerb::User(MirrorUserVerb::May(arguments))) => &arguments.reporting,
+            #[cfg(feature = "operator")]
+            Verb::Operator(_) | Verb::Crds(_) => return false,
             Verb::Images(arguments) => {
                 return arguments.output == commands::images::Form::Json;
             }
@@ -245,6 +254,15 @@ impl Verb {
 }
 
 impl Cli {
+    /// The verbosity of the log. The operator has no other output, so it needs no `-v`.
+    pub fn verbosity(&self) -> u8 {
+        match self.verb {
+            #[cfg(feature = "operator")]
+            Verb::Operator(_) => self.logging.verbose.max(1),
+            _ => self.logging.verbose,
+        }
+    }
+
     /// Reads a command line; the environment fills in flags that are not given.
     pub fn read(arguments: &[OsString], environment: &Environment) -> Result<Cli, Refused> {
         let root = home::expand_paths(Cli::command());

@@ -22,6 +22,8 @@ pub mod mirror_tag;
 pub mod mirror_user;
 pub mod mirror_wanted;
 pub mod node_config;
+#[cfg(feature = "operator")]
+pub mod operator;
 pub mod plan;
 pub mod push;
 pub mod repo_config;

@@ -42,10 +42,11 @@ fn main() -> ExitCode {
 
 fn run(arguments: &[OsString]) -> ExitCode {
     let environment = Environment::of_process();
-    let cli = match Cli::read(arguments, &environment) {
+    let mut cli = match Cli::read(arguments, &environment) {
         Ok(cli) => cli,
         Err(refused) => return refused.print(),
     };
+    cli.logging.verbose = cli.verbosity();
     let printer = Printer::new(&cli.logging);
     printer::install_log(&cli.logging, &printer);
     for told in environment.unknown() {

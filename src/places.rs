@@ -57,6 +57,16 @@ pub fn no_proxy() -> String {
     list.unwrap_or_default().to_string_lossy().into_owned()
 }
 
+/// The files in `$KUBECONFIG`. `~/.kube/config` is left out: an operator must not start on
+/// whichever cluster its user looked at last.
+#[cfg(feature = "operator")]
+pub fn kubeconfigs() -> Vec<PathBuf> {
+    let list = variable("KUBECONFIG").unwrap_or_default();
+    std::env::split_paths(&list)
+        .filter(|file| !file.as_os_str().is_empty())
+        .collect()
+}
+
 /// The folders that programs are looked for in.
 pub fn programs() -> Vec<PathBuf> {
     let path = variable("PATH").unwrap_or_default();

@@ -200,6 +200,8 @@ pub fn install_log(logging: &Logging, printer: &Printer) {
         (_, 2) => "debug,hyper=info,reqwest=info,h2=info,object_store=error",
         (_, _) => "trace",
     };
+    // The Kubernetes client logs whole responses that it cannot parse, Secrets included.
+    let level = format!("{level},kube_client=off");
     let bars = printer.bars.clone();
     let log = tracing_subscriber::fmt()
         .with_env_filter(tracing_subscriber::EnvFilter::new(level))

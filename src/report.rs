@@ -31,9 +31,10 @@ const fn exit_code(kind: Kind) -> u8 {
 /// A `dyn Error` cannot be asked whether it implements a trait, so the types that do are
 /// listed. A test compares this list with the sources.
 macro_rules! classified_types {
-    ($($type:ty),* $(,)?) => {
+    ($($(#[$condition:meta])? $type:ty),* $(,)?) => {
         fn classified<'a>(error: &'a (dyn Error + 'static)) -> Option<&'a dyn Classify> {
             $(
+                $(#[$condition])?
                 if let Some(error) = error.downcast_ref::<$type>() {
                     return Some(error);
                 }
@@ -85,6 +86,12 @@ classified_types![
     kubepkg_mirror::sink::SinkError,
     kubepkg_mirror::tls::TlsError,
     kubepkg_node_config::Error,
+    #[cfg(feature = "operator")]
+    kubepkg_operator::Error,
+    #[cfg(feature = "operator")]
+    kubepkg_operator::executor::Error,
+    #[cfg(feature = "operator")]
+    kubepkg_operator::leader::Error,
     kubepkg_remote::RemoteError,
 ];
 
@@ -347,6 +354,7 @@ mod tests {
             "node-config",
             "images",
             "helm",
+            "operator",
         ] {
             let root = Path::new(env!("CARGO_MANIFEST_DIR"))
                 .join(folder)

@@ -1,6 +1,8 @@
 //! Maps each verb to its command.
 
 use super::{BundleVerb, MirrorVerb, NodeConfigVerb, RepoVerb, TrustRootVerb, TrustVerb, Verb};
+#[cfg(feature = "operator")]
+use crate::commands::operator;
 use crate::commands::{
     bundle_create, bundle_import, bundle_inspect, bundle_sign, bundle_verify, images,
     mirror_backup, mirror_check, mirror_copy, mirror_gc, mirror_list, mirror_prune, mirror_rm,
@@ -57,6 +59,10 @@ pub fn run(verb: Verb, printer: &Printer) -> anyhow::Result<()> {
         Verb::Push(arguments) => push::run(arguments, printer),
         Verb::Search(arguments) => search::run(arguments, printer),
         Verb::Plan(arguments) => plan::run(arguments, printer),
+        #[cfg(feature = "operator")]
+        Verb::Operator(verb) => operator::run(verb, printer),
+        #[cfg(feature = "operator")]
+        Verb::Crds(arguments) => operator::crds::run(&arguments, printer),
         Verb::Version(arguments) => version::run(arguments, printer),
     }
 }

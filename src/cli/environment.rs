@@ -31,12 +31,14 @@ const fn variable(name: &'static str, flag: &'static str, example: &'static str)
 /// Every variable there is. What is not here has none.
 pub const VARIABLES: &[Variable] = &[
     variable("KUBEPKG_ACCESS", "access", "access.yaml"),
+    variable("KUBEPKG_API_GROUP", "api-group", "packages.example.com"),
     variable(
         "KUBEPKG_API_VERSION",
         "api-version",
         "monitoring.coreos.com/v1",
     ),
     variable("KUBEPKG_BUNDLE_KEY", "bundle-key", "site.pub"),
+    variable("KUBEPKG_CACHE_DIR", "cache-dir", "/var/cache/kubepkg"),
     variable("KUBEPKG_CATCH_ALL", "catch-all", "true"),
     variable("KUBEPKG_CA_FILE", "ca-file", "ca.pem"),
     variable("KUBEPKG_CERT", "cert", "client.pem"),
@@ -66,7 +68,9 @@ pub const VARIABLES: &[Variable] = &[
     variable("KUBEPKG_INSTALLED", "installed", "installed.yaml"),
     variable("KUBEPKG_JOBS", "jobs", "4"),
     variable("KUBEPKG_KEEP_IMPORTS", "keep-imports", "3"),
+    variable("KUBEPKG_KUBECONFIG", "kubeconfig", "operator.kubeconfig"),
     variable("KUBEPKG_KUBE_VERSION", "kube-version", "1.35.0"),
+    variable("KUBEPKG_LEASE_DURATION", "lease-duration", "15s"),
     variable("KUBEPKG_LIMIT_RATE", "limit-rate", "50MiB"),
     variable("KUBEPKG_LISTEN", "listen", "127.0.0.1:5000"),
     variable("KUBEPKG_LOCAL", "local", "/var/lib/kubepkg-mirror"),
@@ -77,6 +81,11 @@ pub const VARIABLES: &[Variable] = &[
     variable("KUBEPKG_MIN_FREE", "min-free", "5"),
     variable("KUBEPKG_MIRROR", "mirror", "https://mirror.example.com"),
     variable("KUBEPKG_NAMESPACE", "namespace", "web"),
+    variable(
+        "KUBEPKG_NAMESPACE_LABEL",
+        "namespace-label",
+        "team=platform",
+    ),
     variable("KUBEPKG_NODE_CA", "node-ca", "/etc/ca.pem"),
     variable("KUBEPKG_NO_PROGRESS", "no-progress", "true"),
     variable("KUBEPKG_OFFLINE", "offline", "true"),
@@ -98,6 +107,8 @@ pub const VARIABLES: &[Variable] = &[
         "repo",
         "https://packages.example.com/index.yaml",
     ),
+    variable("KUBEPKG_RETRY_BACKOFF", "retry-backoff", "30s"),
+    variable("KUBEPKG_RETRY_BACKOFF_MAX", "retry-backoff-max", "10m"),
     variable("KUBEPKG_REVISION", "revision", "main@sha1:1f2e3d"),
     variable("KUBEPKG_ROOT_KEY", "root-key", "root.pub"),
     variable("KUBEPKG_ROOT_THRESHOLD", "root-threshold", "2"),
@@ -105,6 +116,7 @@ pub const VARIABLES: &[Variable] = &[
     variable("KUBEPKG_SELF_SIGNED", "self-signed", "mirror.example.com"),
     variable("KUBEPKG_SIGN_KEY", "sign-key", "release.key"),
     variable("KUBEPKG_SIGN_KEY_ENV", "sign-key-env", "RELEASE_KEY"),
+    variable("KUBEPKG_SOCKET", "socket", "/run/kubepkg/executor.sock"),
     variable("KUBEPKG_SOURCE", "source", "https://git.example.com/web"),
     variable("KUBEPKG_STOP_WITHIN", "stop-within", "18s"),
     variable("KUBEPKG_STORE", "store", "/srv/mirror"),
@@ -119,6 +131,11 @@ pub const VARIABLES: &[Variable] = &[
         "KUBEPKG_URL",
         "url",
         "https://packages.example.com/index.yaml",
+    ),
+    variable(
+        "KUBEPKG_VALUES_SECRET",
+        "values-secret",
+        "kubepkg-system/platform",
     ),
     variable("KUBEPKG_VARIANT", "variant", "default"),
     variable("KUBEPKG_VERBOSE", "verbose", "1"),
@@ -151,6 +168,7 @@ pub const WITHOUT: &[&str] = &[
     "delegate-key",
     "delegate-threshold",
     "dry-run",
+    "exit-with-parent",
     "file",
     "force",
     "from",
@@ -361,6 +379,10 @@ mod tests {
     }
 
     #[test]
+    #[cfg_attr(
+        not(feature = "operator"),
+        ignore = "the table has the operator's flags"
+    )]
     fn the_table_names_every_flag_and_nothing_else() {
         let mut there = BTreeSet::new();
         flags(&crate::cli::Cli::command(), &mut there);

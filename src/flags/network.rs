@@ -38,12 +38,28 @@ pub struct Reach {
 impl Reach {
     /// A client that reaches others this way, through `mirror` where one is given.
     pub fn client(&self, mirror: Option<&str>, jobs: &Jobs) -> anyhow::Result<Client> {
+        let options = Options {
+            jobs: usize::from(jobs.jobs),
+            per_host: match jobs.per_host.map(usize::from) {
+                Some(count) => PerHost {
+                    first: count,
+                    most: count,
+                },
+                None => PER_HOST,
+            },
+            ..self.options(mirror)?
+        };
+        Ok(Client::with_no_proxy(options, &crate::places::no_proxy())?)
+    }
+
+    /// The options of such a client, with default limits.
+    pub fn options(&self, mirror: Option<&str>) -> anyhow::Result<Options> {
         let mirror = mirror
             .map(|text| text.parse::<CanonicalUrl>())
             .transpose()
             .map_err(|error| CommandError::usage(error.to_string()).at("--mirror"))?;
         let certificate = self.cert.clone().map(|cert| (cert, self.cert_key.clone()));
-        let options = Options {
+        Ok(Options {
             plain_http: self.plain_http.clone(),
             mirror,
             registry_configs: match &self.registry_config {
@@ -54,17 +70,8 @@ impl Reach {
             ca_file: self.ca_file.clone(),
             client_certificate: certificate,
             hosts_dir: self.hosts_dir.clone(),
-            jobs: usize::from(jobs.jobs),
-            per_host: match jobs.per_host.map(usize::from) {
-                Some(count) => PerHost {
-                    first: count,
-                    most: count,
-                },
-                None => PER_HOST,
-            },
             ..Options::default()
-        };
-        Ok(Client::with_no_proxy(options, &crate::places::no_proxy())?)
+        })
     }
 }
 

@@ -17,8 +17,13 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("kubepkg-helm", &["kubepkg-core"]),
     ("kubepkg-images", &["kubepkg-core", "kubepkg-helm"]),
     (
+        "kubepkg-operator",
+        &["kubepkg-core", "kubepkg-remote", "kubepkg-helm"],
+    ),
+    (
         "kubepkg",
         &[
+            "kubepkg-operator",
             "kubepkg-core",
             "kubepkg-remote",
             "kubepkg-bundler",
@@ -48,6 +53,7 @@ const NAMED_BY: &[(&str, &[&str])] = &[
         "tokio",
         &[
             "kubepkg",
+            "kubepkg-operator",
             "kubepkg-remote",
             "kubepkg-bundler",
             "kubepkg-importer",
@@ -70,8 +76,8 @@ const NAMED_BY: &[(&str, &[&str])] = &[
     ("maud", &["kubepkg-mirror"]),
     // the mirror's store in a bucket
     ("object_store", &["kubepkg-mirror"]),
-    ("kube", &[]),
-    ("k8s-openapi", &[]),
+    ("kube", &["kubepkg-operator"]),
+    ("k8s-openapi", &["kubepkg-operator"]),
     ("clap", &["kubepkg"]),
     ("anyhow", &["kubepkg", "kubepkg-sample-internet"]),
     ("indicatif", &["kubepkg"]),
@@ -234,6 +240,7 @@ fn libraries_read_no_environment() {
         "node-config",
         "images",
         "helm",
+        "operator",
     ] {
         for word in ["env::var", "env::home_dir", "env::args"] {
             let found = strays(&format!("{folder}/src"), word, "none");

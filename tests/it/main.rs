@@ -34,6 +34,7 @@ mod maker;
 mod messages;
 mod monitoring;
 mod nodes;
+mod operator;
 mod partial;
 mod plan;
 mod provenance;

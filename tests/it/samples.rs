@@ -104,6 +104,8 @@ fn no_file_is_unread() {
             // in `service`
             ["mirror.yaml" | "mirror-access.yaml" | "kubepkg-mirror.service"] => true,
             ["kubernetes", "mirror.yaml" | "import.yaml"] => true,
+            // applied by `tests/e2e/operator`
+            ["operator", "rbac.yaml" | "cert-manager.yaml"] => true,
             ["trust", "trust.yaml"] => true,
             // `monitoring.rs` here, and Prometheus itself in `tests/e2e/monitoring`
             [
