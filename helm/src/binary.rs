@@ -45,8 +45,10 @@ impl Helm {
     }
 
     /// Returns a command that is isolated from the user's environment.
-    pub(crate) fn command(&self, home: &Path) -> Command {
-        let mut command = without_environment(&self.program);
+    pub(crate) fn isolated_command(&self, home: &Path) -> Command {
+        // The command may run in another folder.
+        let program = std::path::absolute(&self.program);
+        let mut command = without_environment(program.as_ref().unwrap_or(&self.program));
         command
             .env("HOME", home)
             .env("HELM_CACHE_HOME", home.join("cache"))
@@ -54,6 +56,12 @@ impl Helm {
             .env("HELM_DATA_HOME", home.join("data"))
             .env("KUBECONFIG", home.join("none"))
             .env("TMPDIR", home);
+        command
+    }
+
+    /// Returns an isolated command without network access.
+    pub(crate) fn command(&self, home: &Path) -> Command {
+        let mut command = self.isolated_command(home);
         // Helm should make no requests. If it does, they fail at an unused port.
         for name in ["HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"] {
             command.env(name, "http://127.0.0.1:9");

@@ -1,5 +1,6 @@
 //! A chart and its subcharts, held in memory.
 
+mod inspect;
 mod read;
 
 use std::collections::BTreeMap;
@@ -160,7 +161,7 @@ impl Chart {
     }
 
     /// Whether the values schema of this chart or a subchart has external references.
-    pub(crate) fn has_external_schema(&self) -> bool {
+    pub fn has_external_schema(&self) -> bool {
         let is_external = |text: &[u8]| match serde_json::from_slice::<Json>(text) {
             Ok(schema) => has_external_reference(&schema),
             // Helm reports an invalid schema itself.

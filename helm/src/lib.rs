@@ -5,12 +5,18 @@
 //!
 //! Rendering needs no network. Helm gets a private home and a private copy of the chart, which
 //! must contain its dependencies. Schema validation is skipped if it would fetch a schema.
+//!
+//! For releases in a cluster, [`operation`] builds the commands, and [`record`] and [`manifest`]
+//! read what Helm stores.
 
 mod binary;
 mod chart;
 pub mod documents;
 mod error;
+pub mod manifest;
+pub mod operation;
 mod process;
+pub mod record;
 mod render;
 
 pub use binary::{Helm, MIN_VERSION};
