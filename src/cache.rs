@@ -8,8 +8,8 @@ use std::io::Read as _;
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
 
-use kubepkg_bundler::repositories::Tables;
 use kubepkg_core::digest::Digest;
+use kubepkg_remote::repository::Tables;
 
 use crate::output::Pending;
 use crate::places;

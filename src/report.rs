@@ -70,6 +70,7 @@ classified_types![
     kubepkg_core::trust::GivenError,
     kubepkg_core::trust::MemoryError,
     kubepkg_core::trust::RootError,
+    kubepkg_core::trust::TooManyConflicts,
     kubepkg_core::trust::TrustError,
     kubepkg_core::trust::TrustFileError,
     kubepkg_core::yaml::YamlError,
@@ -86,6 +87,7 @@ classified_types![
     kubepkg_mirror::tls::TlsError,
     kubepkg_node_config::Error,
     kubepkg_remote::RemoteError,
+    kubepkg_remote::repository::RepositoryError,
 ];
 
 /// A failure, ready to be shown.

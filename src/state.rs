@@ -1,9 +1,7 @@
-//! What the command remembers of repositories: which root and index it accepted last, and what
-//! it saw withdrawn. In `$XDG_STATE_HOME/kubepkg/trust/`, apart from the cache, because losing
-//! it opens the way for old indexes.
+//! The user's trust records: the root and index last accepted, and the withdrawals seen.
 //!
-//! Several runs may work at once. None of them holds a lock while it talks to a server: it
-//! notes what it judged by, and when another run has changed that meanwhile it judges again.
+//! They are in `$XDG_STATE_HOME/kubepkg/trust/` and not in the cache, because losing them would
+//! let an old index be accepted again.
 
 use std::fs::{File, OpenOptions};
 use std::io::ErrorKind::{NotADirectory, NotFound};
@@ -11,7 +9,7 @@ use std::io::{Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
 use kubepkg_core::time::Time;
-use kubepkg_core::trust::{MAX_MEMORY, Memory, Remembered};
+use kubepkg_core::trust::{MAX_MEMORY, Remembered, TrustStore};
 use serde_json::json;
 
 use crate::error::CommandError;
@@ -19,22 +17,13 @@ use crate::output::Pending;
 use crate::places;
 use crate::printer::Printer;
 
-/// How often a run judges again because another one has changed what is remembered.
-pub const MAX_CONFLICTS: u32 = 8;
-
-/// [`MAX_CONFLICTS`] were not enough.
-pub fn busy() -> CommandError {
-    CommandError::failed("other runs keep changing what is remembered of these repositories")
-        .hint("run the same command again")
-}
-
 /// The record of all repositories.
 const FILE: &str = "remembered.json";
 
 /// Held while the record is changed.
 const LOCK: &str = ".lock";
 
-/// One line for each reset, for whoever asks later.
+/// The audit log, with one line for each reset.
 const RESETS: &str = "resets.jsonl";
 
 /// Largest record that is read, in bytes.
@@ -53,8 +42,7 @@ pub struct State {
 }
 
 impl State {
-    /// The user's. Without a home directory, as in some containers, nothing is remembered, and
-    /// that is said.
+    /// Finds the user's folder. Without a home directory it warns, and nothing is recorded.
     pub fn of_user(printer: &Printer) -> State {
         let folder = places::state_folder().map(|folder| folder.join("trust"));
         if folder.is_none() {
@@ -105,10 +93,10 @@ impl State {
         self.folder.as_ref().map(|folder| folder.join(FILE))
     }
 
-    /// What is remembered; nothing before the first time.
+    /// Reads the records. A missing file counts as empty.
     ///
     /// # Errors
-    /// The record is damaged. That is never "nothing is remembered".
+    /// The file is damaged or unreadable.
     pub fn read(&self) -> Result<Remembered, CommandError> {
         let Some(file) = self.file() else {
             return Ok(Remembered::default());
@@ -141,39 +129,25 @@ impl State {
         })
     }
 
-    /// Keeps what a run has accepted: it judged by `before`, and `after` came out. Gives
-    /// `false`, and changes nothing, when another run has changed meanwhile what one of these
-    /// repositories was judged by.
+    /// The blocking form of [`TrustStore::save`].
     pub fn save(&self, before: &Remembered, after: &Remembered) -> Result<bool, CommandError> {
-        let changed: Vec<&Memory> = after
-            .memories
-            .iter()
-            .filter(|(id, memory)| before.memory(id) != Some(memory))
-            .map(|(_, memory)| memory)
-            .collect();
         let Some(folder) = &self.folder else {
             return Ok(true);
         };
-        if changed.is_empty() || self.read_only {
+        if after.changed_since(before).is_empty() || self.read_only {
             return Ok(true);
         }
         let _lock = lock(folder)?;
         let mut now = self.read()?;
-        if changed
-            .iter()
-            .any(|memory| now.of_url(&memory.url) != before.of_url(&memory.url))
-        {
+        if !now.merge(before, after) {
             return Ok(false);
-        }
-        for memory in changed {
-            now.keep(memory.clone());
         }
         write(folder, &now)?;
         Ok(true)
     }
 
-    /// Drops what was accepted under the entry `id`; who is trusted stays. Gives whether there
-    /// was something.
+    /// Forgets what was accepted under `id` and keeps the trusted keys. Returns whether there was
+    /// anything to forget.
     pub fn reset(&self, id: &str, at: Time) -> Result<bool, CommandError> {
         let Some(folder) = &self.folder else {
             return Ok(false);
@@ -183,7 +157,7 @@ impl State {
         if !now.reset(id) {
             return Ok(false);
         }
-        // the line first: a reset that nobody can find again would be worse than none
+        // Log first, so that no reset goes unrecorded.
         let file = folder.join(RESETS);
         let failed =
             |error| CommandError::write("cannot record the reset", error).at(file.display());
@@ -196,6 +170,19 @@ impl State {
         open.sync_all().map_err(failed)?;
         write(folder, &now)?;
         Ok(true)
+    }
+}
+
+// These calls block, which is harmless here: the command has nothing else to do meanwhile.
+impl TrustStore for State {
+    type Error = CommandError;
+
+    async fn load(&self) -> Result<Remembered, CommandError> {
+        self.read()
+    }
+
+    async fn save(&self, before: &Remembered, after: &Remembered) -> Result<bool, CommandError> {
+        State::save(self, before, after)
     }
 }
 
@@ -236,7 +223,7 @@ fn lock(folder: &Path) -> Result<File, CommandError> {
     Ok(lock)
 }
 
-/// Whoever can write there decides what counts as old.
+/// Makes the folder private: write access to it allows a rollback.
 fn restrict(folder: &Path) -> std::io::Result<()> {
     use std::os::unix::fs::PermissionsExt as _;
     let mode = folder.metadata()?.permissions().mode();
@@ -249,7 +236,7 @@ fn restrict(folder: &Path) -> std::io::Result<()> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use kubepkg_core::trust::{Anchor, Clock, Entry, Offer};
+    use kubepkg_core::trust::{Anchor, Clock, Entry, Offer, TooManyConflicts, update_records};
 
     const URL: &str = "https://packages.example.com/index.yaml";
 
@@ -295,6 +282,26 @@ mod tests {
         use std::os::unix::fs::PermissionsExt as _;
         let mode = folder.path().join("deep/trust").metadata().unwrap();
         assert_eq!(mode.permissions().mode() & 0o777, 0o700);
+    }
+
+    #[tokio::test]
+    async fn an_update_starts_over_on_a_conflict_but_not_forever() {
+        for (conflicts, succeeds) in [(2, true), (20, false)] {
+            let folder = tempfile::tempdir().unwrap();
+            let state = state(folder.path());
+            let mut attempt = 0;
+            let result = update_records(&state, |before| {
+                attempt += 1;
+                if attempt <= conflicts {
+                    state.save(&before, &accepted(&before, attempt)).unwrap();
+                }
+                std::future::ready(anyhow::Ok((attempt, accepted(&before, 25))))
+            });
+            match succeeds {
+                true => assert_eq!(result.await.unwrap(), conflicts + 1),
+                false => assert!(result.await.unwrap_err().is::<TooManyConflicts>()),
+            }
+        }
     }
 
     #[test]

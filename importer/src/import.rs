@@ -1,6 +1,6 @@
 //! One import, from an open bundle to one commit.
 
-use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::collections::{BTreeMap, HashSet};
 use std::sync::Arc;
 use std::thread::available_parallelism;
 
@@ -9,7 +9,6 @@ use kubepkg_core::bundle::Bundle;
 use kubepkg_core::digest::Digest;
 use kubepkg_core::index::MAX_INDEX;
 use kubepkg_core::index::signature::MAX_SIGNATURE_FILE;
-use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::manifest::{MAX_MANIFEST, Manifest};
 use kubepkg_core::name::RepositoryName;
 use kubepkg_core::progress::Progress;
@@ -17,10 +16,7 @@ use kubepkg_core::store::{
     Batch, Body, Cause, Committed, Names, Receipt, SiteEntry, Store, StoreError, Unit,
 };
 use kubepkg_core::time::Time;
-use kubepkg_core::trust::{
-    CURRENT, Entry, KNOWN_ID, Known, MAX_ROOT, Memory, MemoryError, Remembered, Roots, TrustError,
-    entry_id,
-};
+use kubepkg_core::trust::{CURRENT, Entry, KNOWN_ID, MAX_ROOT, Roots, TrustStore as _};
 
 use crate::carried;
 use crate::check::{check, judged};
@@ -28,6 +24,7 @@ use crate::fill::{fill, need, put};
 use crate::judge::{AcceptedIndex, root_number};
 use crate::plan::{Now, plan, receipt};
 use crate::restate::{needs_record, restated};
+use crate::trust_store::StoreTrust;
 use crate::upstream::upstreams;
 use crate::{Checked, ImportError, Trusted};
 
@@ -181,7 +178,14 @@ async fn look<S: Store>(
     trusted: &Trusted,
     now: Time,
 ) -> Result<Checked, ImportError> {
-    let remembered = remembered(bundle, store, trusted).await?;
+    let urls = bundle
+        .head()
+        .repositories
+        .iter()
+        .map(|repository| repository.url.clone());
+    let remembered = StoreTrust::new(store, urls, &trusted.given, now)
+        .load()
+        .await?;
     let mut judgement = judged(bundle, trusted, remembered, now)?;
     for at in 0..judgement.judged.len() {
         let judged = &judgement.judged[at];
@@ -200,59 +204,6 @@ async fn look<S: Store>(
         judgement.settle(at, &accepted)?;
     }
     check(bundle, judgement, trusted)
-}
-
-/// What the store remembers of the repositories of `bundle`, and over all of them.
-async fn remembered<S: Store>(
-    bundle: &Bundle,
-    store: &S,
-    trusted: &Trusted,
-) -> Result<Remembered, ImportError> {
-    let repositories = &bundle.head().repositories;
-    let unreadable = |url: &CanonicalUrl, error: MemoryError| match error.needs_newer_kubepkg() {
-        true => ImportError::NewerRecord(error),
-        false => ImportError::Memory {
-            url: url.clone(),
-            why: error.to_string(),
-        },
-    };
-    // without a repository nothing of this is looked at or changed
-    let known = match (store.trust(KNOWN_ID).await?, repositories.first()) {
-        (Some(json), Some(first)) => {
-            Known::from_value(&json).map_err(|error| unreadable(&first.url, error))?
-        }
-        _ => Known::default(),
-    };
-    let mut memories = BTreeMap::new();
-    for repository in repositories {
-        let url = &repository.url;
-        // under the id it has, the one it gets, and the one it would have without a trust file
-        let given = trusted.given.entries.iter();
-        let given = given.filter(|entry| entry.url == *url);
-        let mut ids: BTreeSet<String> = given.map(|entry| entry.id.clone()).collect();
-        ids.extend(known.id_of(url).map(str::to_owned));
-        ids.insert(entry_id(url));
-        for id in ids {
-            if let Some(json) = store.trust(&id).await? {
-                let memory = Memory::from_value(&json).map_err(|error| unreadable(url, error))?;
-                memories.insert(id, memory);
-            }
-        }
-    }
-    for (id, memory) in &memories {
-        if memory.entry != *id {
-            return Err(ImportError::Trust {
-                url: memory.url.clone(),
-                source: Box::new(TrustError::OtherMemory {
-                    url: memory.url.clone(),
-                    id: id.clone(),
-                    recorded_url: memory.url.clone(),
-                    recorded_id: memory.entry.clone(),
-                }),
-            });
-        }
-    }
-    Ok(Remembered::new(memories.into_values(), known))
 }
 
 /// The signature of the accepted index.

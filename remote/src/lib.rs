@@ -14,6 +14,7 @@
 //!
 //! * [`Client::fetch`]: one file by URL, bounded.
 //! * [`Client::chart`]: one chart of a Helm repository or a registry.
+//! * [`repository`]: package repositories, judged by the trust rules of `kubepkg_core`.
 //! * [`Registry`]: manifests, blobs and referrers of a registry; pushing them.
 //!
 //! Where nothing else is said, a request is tried again under one policy ([`Retry`]) and
@@ -39,6 +40,7 @@ mod provenance;
 mod proxy;
 mod redirect;
 pub mod registry;
+pub mod repository;
 mod retry;
 mod tls;
 

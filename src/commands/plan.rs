@@ -12,13 +12,14 @@ use kubepkg_core::plan::{Action, At, Change, Plan, PlanDocument};
 use kubepkg_core::resolve::{Install, Pack, Request, install, pack};
 use kubepkg_core::select::Catalog;
 use kubepkg_core::text::{one_line, read_file};
+use kubepkg_remote::repository::Repositories;
 
 use crate::config::Config;
 use crate::error::CommandError;
 use crate::flags::{Force, Format, Jobs, Reach, Reporting, Sources, package_request};
 use crate::output::{Pending, exists};
 use crate::printer::{Printer, table};
-use crate::repositories::Repositories;
+use crate::repositories;
 use crate::units::count;
 
 /// Larger than any list of installed packages, in bytes.
@@ -143,7 +144,7 @@ fn open(arguments: &Arguments, printer: &Printer) -> anyhow::Result<Option<Repos
     let client = arguments
         .reach
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
-    Ok(Some(Repositories::open(
+    Ok(Some(repositories::open(
         &client,
         &arguments.sources,
         printer,
@@ -311,7 +312,7 @@ fn row(change: &Change, repositories: Option<&Repositories>) -> Vec<String> {
         place(&change.to),
         match change.repository.as_str() {
             "" => "-".to_owned(),
-            name => repositories.map_or_else(|| name.to_owned(), |known| known.called(name)),
+            name => repositories.map_or_else(|| name.to_owned(), |known| known.display_name(name)),
         },
         why.join("; "),
     ]

@@ -1,12 +1,12 @@
 //! `repo show` and `repo verify`: what an index offers, who signed it, until when.
 
-use kubepkg_bundler::repositories::places;
 use kubepkg_core::index::signature::{MAX_SIGNATURE_FILE, Signatures};
 use kubepkg_core::index::{Index, LeftOut, MAX_INDEX, Withdrawn};
 use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::text::one_line;
 use kubepkg_core::time::Time;
 use kubepkg_remote::Client;
+use kubepkg_remote::repository::{Repository, locate};
 use serde_json::{Value, json};
 
 use super::search::{label, withdrawn};
@@ -15,7 +15,7 @@ use crate::error::CommandError;
 use crate::flags::{Format, Jobs, Reach, Reporting, Sources, Trust, repository_url};
 use crate::interrupt;
 use crate::printer::{Printer, table};
-use crate::repositories::{Opened, Repositories, why};
+use crate::repositories::{self, why};
 use crate::state::State;
 use crate::units::{count, local_time};
 
@@ -101,8 +101,8 @@ impl Of {
         }
     }
 
-    fn open(&self, client: &Client, printer: &Printer) -> anyhow::Result<Opened> {
-        let repositories = Repositories::open_to_show(client, &self.sources(), printer)?;
+    fn open(&self, client: &Client, printer: &Printer) -> anyhow::Result<Repository> {
+        let repositories = repositories::open_to_show(client, &self.sources(), printer)?;
         match repositories.opened() {
             [opened] => Ok(opened.clone()),
             _ => Err(CommandError::not_found("there is no such repository")
@@ -125,7 +125,7 @@ impl Of {
         let url = repository_url(&self.repository)?;
         let again = "nothing was changed; run the same command again";
         let places = interrupt::run(printer, again, async {
-            Ok(places(client, std::slice::from_ref(&url)).await?)
+            Ok(locate(client, std::slice::from_ref(&url)).await?)
         })?;
         let remembered = State::of_user(printer).read()?;
         Ok(places.iter().any(|place| {
@@ -140,7 +140,7 @@ struct Shown {
     url: CanonicalUrl,
     index: std::sync::Arc<Index>,
     /// What was found out, where it was judged.
-    judged: Option<Opened>,
+    judged: Option<Repository>,
     /// The key ids its signature file names, where it was not judged; `None` for a signature
     /// that names none.
     claimed: Vec<Option<String>>,

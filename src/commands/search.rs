@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use kubepkg_core::index::{IndexVersion, Withdrawn};
 use kubepkg_core::select::{Catalog, Selection};
+use kubepkg_remote::repository::Repository;
 use serde_json::{Value, json};
 
 use crate::flags::{Format, Jobs, Reach, Reporting, Sources};
 use crate::printer::{Printer, table};
-use crate::repositories::{Opened, Repositories};
+use crate::repositories;
 
 const LONG: &str = "\
 List the packages whose name or description contains TERM, or all packages, each in the version \
@@ -59,7 +60,7 @@ struct Found<'a> {
     versions: usize,
     description: &'a str,
     home: &'a str,
-    repository: &'a Opened,
+    repository: &'a Repository,
 }
 
 /// Searches.
@@ -67,7 +68,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let client = arguments
         .reach
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
-    let repositories = Repositories::open(&client, &arguments.sources, printer)?;
+    let repositories = repositories::open(&client, &arguments.sources, printer)?;
     let catalog = repositories.catalog();
     let term = arguments.term.unwrap_or_default().to_lowercase();
     let found = find(&repositories, &catalog, &term);
@@ -148,7 +149,7 @@ impl Found<'_> {
             self.name.to_owned(),
             version,
             description.to_owned(),
-            self.repository.called(),
+            self.repository.display_name(),
         ]
     }
 

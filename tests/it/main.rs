@@ -29,6 +29,7 @@ mod keygen;
 mod killed;
 mod kubernetes;
 mod lessons;
+mod libraries;
 mod main_job;
 mod maker;
 mod messages;

@@ -30,6 +30,7 @@ mod root;
 mod sign;
 mod signers;
 mod statement;
+mod store;
 mod withdrawn;
 
 pub use chain::{Roots, first_root};
@@ -54,6 +55,7 @@ pub use root::{
 };
 pub use sign::{Made, SignError, sign_approval, sign_index, sign_version};
 pub use statement::Named;
+pub use store::{TooManyConflicts, TrustStore, update_records};
 pub use withdrawn::{MAX_WITHDRAWN, Seen};
 
 #[cfg(test)]

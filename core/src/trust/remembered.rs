@@ -169,6 +169,31 @@ impl Remembered {
         self.memories.insert(memory.entry.clone(), memory);
     }
 
+    /// The records that are new or differ from those in `before`.
+    pub fn changed_since(&self, before: &Remembered) -> Vec<&Memory> {
+        self.memories
+            .values()
+            .filter(|record| before.memory(&record.entry) != Some(record))
+            .collect()
+    }
+
+    /// Applies the records that changed from `before` to `after`. Returns `false` and changes
+    /// nothing if the record of one of these repositories has changed in `self` too.
+    #[must_use]
+    pub fn merge(&mut self, before: &Remembered, after: &Remembered) -> bool {
+        let changed = after.changed_since(before);
+        if changed
+            .iter()
+            .any(|record| self.of_url(&record.url) != before.of_url(&record.url))
+        {
+            return false;
+        }
+        for record in changed {
+            self.keep(record.clone());
+        }
+        true
+    }
+
     /// Drops what was accepted under `id`; who is trusted stays, and the keys it is known by.
     /// Whether there was something.
     pub fn reset(&mut self, id: &str) -> bool {

@@ -1,23 +1,24 @@
 //! The published index that a new one continues: `--merge`.
 //!
-//! Whoever could hand out an older index would have withdrawals and approvals dropped from the
-//! next one, so it is judged by what was accepted before, and is remembered itself.
+//! Merging an older index would drop withdrawals and approvals. So the published index is checked
+//! against the trust record, and then recorded.
 
 use std::sync::Arc;
 
-use kubepkg_bundler::CreateError;
-use kubepkg_bundler::repositories::{Accepted, Chain, How, Place, entries, load_index, places};
 use kubepkg_core::error::{Classify, Kind};
 use kubepkg_core::index::{Index, MAX_INDEX};
 use kubepkg_core::time::Time;
-use kubepkg_core::trust::{Anchor, Clock, Entry, Remembered, TrustError};
+use kubepkg_core::trust::{Anchor, Clock, Entry, Remembered, TrustError, update_records};
 use kubepkg_remote::Client;
+use kubepkg_remote::repository::{
+    Accepted, Chain, LoadOptions, Location, RepositoryError, load_index, locate, trust_entries,
+};
 
 use crate::commands::search::{label, withdrawn};
 use crate::error::CommandError;
 use crate::flags::{Trust, repository_url};
 use crate::printer::Printer;
-use crate::state::{MAX_CONFLICTS, State, busy};
+use crate::state::State;
 
 /// What there is to continue.
 pub enum Base {
@@ -52,68 +53,67 @@ pub async fn load(
         Err(error) => return Err(error.into()),
     };
     // until somebody is found to vouch for it, only when it was made is taken from it
-    let plain = Index::read(&bytes).map_err(|error| CommandError::of(&error).under(text))?;
-    let state = State::of_user(printer);
-    let places = places(client, std::slice::from_ref(&url)).await?;
-    let [place] = places.as_slice() else {
+    let unverified = Index::read(&bytes).map_err(|error| CommandError::of(&error).under(text))?;
+    let state = &State::of_user(printer);
+    let locations = locate(client, std::slice::from_ref(&url)).await?;
+    let [location] = locations.as_slice() else {
         return Ok(Base::Missing);
     };
-    for _ in 0..MAX_CONFLICTS {
-        let mut before = state.read()?;
-        // the path of a file that does not say where it is served is no name to remember it by
-        let nameless = place.url.scheme() == "file" && before.entry(&place.url).is_none();
-        if nameless {
-            before = Remembered::default();
+    let generated = unverified.generated;
+    let accepted = update_records(state, |stored| async move {
+        let is_known = stored.entry(&location.url).is_some();
+        if trust.names_nobody() && !is_known {
+            return anyhow::Ok((None, stored));
         }
-        if trust.names_nobody() && before.entry(&place.url).is_none() {
-            return Ok(Base::Found {
-                index: Arc::new(plain),
-                checked: false,
-            });
-        }
-        if !nameless {
+        // A local path does not identify a repository, so no record is read or written for it.
+        let is_recorded = is_known || location.url.scheme() != "file";
+        let before = if is_recorded {
             state.check_writable()?;
-        }
-        let entries = entries(
+            &stored
+        } else {
+            &Remembered::default()
+        };
+        let entries = trust_entries(
             &trust.given()?,
-            std::slice::from_ref(place),
-            &before,
+            std::slice::from_ref(location),
+            before,
             change_trust,
         )?;
-        let Some(entry) = entries.first() else {
-            return Ok(Base::Missing);
-        };
-        let (accepted, after) = judge(client, place, entry, &before, plain.generated)
+        let entry = &entries[0];
+        let (accepted, after) = judge(client, location, entry, before, generated)
             .await
             .map_err(|error| with_publisher_hint(error, entry))?;
-        if !nameless && !state.save(&before, &after)? {
-            continue;
-        }
-        // versions that lack signatures of a delegation stay published, so what is continued is
-        // the file as it is: the one that was judged, not the one that was fetched before
-        let mut files = accepted.files.iter();
-        let judged = files.find(|(path, _)| path == place.url.file_name());
-        let Some((_, judged)) = judged else {
-            return Ok(Base::Missing);
-        };
-        let index = Index::read_shared(judged.clone())?;
-        for line in forgotten(&accepted.verdict.index, &index) {
-            printer.warn(&format!(
-                "{line} was seen withdrawn, and {text} does not say so: withdraw it again \
-                 (kubepkg repo withdraw), or take that back (--lift)"
-            ));
-        }
+        Ok((Some(accepted), if is_recorded { after } else { stored }))
+    });
+    let Some(accepted) = accepted.await? else {
         return Ok(Base::Found {
-            index: Arc::new(index),
-            checked: !accepted.verdict.signed_by.is_empty(),
+            index: Arc::new(unverified),
+            checked: false,
         });
+    };
+    // Merge the verified file, not the verdict's index: that omits versions that lack a
+    // delegation's signatures, and they must stay published.
+    let mut files = accepted.files.iter();
+    let judged = files.find(|(path, _)| path == location.url.file_name());
+    let Some((_, judged)) = judged else {
+        return Ok(Base::Missing);
+    };
+    let index = Index::read_shared(judged.clone())?;
+    for line in lost_withdrawals(&accepted.verdict.index, &index) {
+        printer.warn(&format!(
+            "{line} was seen withdrawn, and {text} does not say so: withdraw it again \
+                 (kubepkg repo withdraw), or take that back (--lift)"
+        ));
     }
-    Err(busy().into())
+    Ok(Base::Found {
+        index: Arc::new(index),
+        checked: !accepted.verdict.signed_by.is_empty(),
+    })
 }
 
 /// The usual hints say "ask the publisher". Here the user is the publisher.
-fn with_publisher_hint(error: CreateError, entry: &Entry) -> anyhow::Error {
-    let (CreateError::Trust { source, .. }, Anchor::Root(_)) = (&error, &entry.anchor) else {
+fn with_publisher_hint(error: RepositoryError, entry: &Entry) -> anyhow::Error {
+    let (RepositoryError::Trust { source, .. }, Anchor::Root(_)) = (&error, &entry.anchor) else {
         return error.into();
     };
     let hint = match **source {
@@ -134,32 +134,33 @@ fn with_publisher_hint(error: CreateError, entry: &Entry) -> anyhow::Error {
     CommandError::of(&error).hint(hint).into()
 }
 
-/// What came out, and what to remember. What has expired is judged as of when it was made, and
-/// then nothing is remembered; what is older than what was accepted is refused all the same.
+/// Returns the accepted index and the new records. An expired index is judged as of its creation
+/// and is not recorded. A rollback is always refused.
 async fn judge(
     client: &Client,
-    place: &Place,
+    location: &Location,
     entry: &Entry,
     before: &Remembered,
-    made: Option<Time>,
-) -> Result<(Accepted, Remembered), CreateError> {
-    let how = How {
+    generated: Option<Time>,
+) -> Result<(Accepted, Remembered), RepositoryError> {
+    let options = LoadOptions {
         chain: Chain::New,
         tables: None,
     };
     let clock = before.clock(Time::now());
-    match load_index(client, place, entry, before, clock, how).await {
+    match load_index(client, location, entry, before, clock, options).await {
         Ok(accepted) => {
             let mut after = before.clone();
             after.accept(entry, &accepted.verdict);
             Ok((accepted, after))
         }
-        Err(CreateError::Trust { .. }) => {
-            let as_made = Clock {
-                as_of: made,
+        Err(RepositoryError::Trust { .. }) => {
+            let as_generated = Clock {
+                as_of: generated,
                 ..clock
             };
-            let accepted = load_index(client, place, entry, before, as_made, how).await?;
+            let accepted =
+                load_index(client, location, entry, before, as_generated, options).await?;
             Ok((accepted, before.clone()))
         }
         Err(error) => Err(error),
@@ -167,19 +168,19 @@ async fn judge(
 }
 
 /// The versions that `judged` knows as withdrawn, from memory, and the file itself does not.
-fn forgotten(judged: &Index, file: &Index) -> Vec<String> {
+fn lost_withdrawals(judged: &Index, file: &Index) -> Vec<String> {
     let mut lines = Vec::new();
     for (name, package) in &judged.packages {
         let listed = file.packages.get(name);
         for version in &package.versions {
-            let said = listed.is_some_and(|listed| {
+            let is_marked = listed.is_some_and(|listed| {
                 let mut same = listed.versions.iter();
                 same.any(|one| {
                     (&one.version, one.build) == (&version.version, version.build)
                         && withdrawn(one).is_some()
                 })
             });
-            if withdrawn(version).is_some() && !said {
+            if withdrawn(version).is_some() && !is_marked {
                 lines.push(format!("{name} {}", label(version)));
             }
         }
