@@ -201,7 +201,7 @@ impl Config {
         };
         let text =
             write::to_string(&file).map_err(|error| cannot_write(&self.file, error.into()))?;
-        lock.stage(&self.file, text.as_bytes())?.replace()
+        Ok(lock.stage(&self.file, text.as_bytes())?.replace()?)
     }
 }
 

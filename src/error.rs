@@ -3,6 +3,7 @@
 use std::error::Error;
 use std::fmt;
 
+use kubepkg_builder::files::FileError;
 use kubepkg_core::error::{Classify, Kind};
 
 /// A failure with all that a report shows of it.
@@ -152,5 +153,17 @@ impl Classify for CommandError {
 
     fn hint(&self) -> Option<String> {
         self.hint.clone()
+    }
+}
+
+impl From<FileError> for CommandError {
+    fn from(error: FileError) -> CommandError {
+        let converted = CommandError::of(&error);
+        match error {
+            FileError::Read { source, .. } | FileError::Write { source, .. } => {
+                converted.because(source)
+            }
+            other => converted.because(other),
+        }
     }
 }

@@ -16,7 +16,6 @@ mod printer;
 mod progress;
 mod report;
 mod repositories;
-mod root_files;
 mod settings_pages;
 mod signing;
 mod state;

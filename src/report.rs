@@ -48,6 +48,10 @@ macro_rules! classified_types {
 
 classified_types![
     CommandError,
+    kubepkg_builder::charts::ChartError,
+    kubepkg_builder::files::FileError,
+    kubepkg_builder::push::PushError,
+    kubepkg_builder::sources::SourceError,
     kubepkg_bundler::CreateError,
     kubepkg_core::bundle::FormatError,
     kubepkg_core::bundle::verify::ClosureError,
@@ -348,6 +352,7 @@ mod tests {
             "mirror",
             "node-config",
             "images",
+            "builder",
             "helm",
         ] {
             let root = Path::new(env!("CARGO_MANIFEST_DIR"))

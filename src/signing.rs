@@ -1,6 +1,5 @@
 //! Private keys to sign with, from files and variables: the same in every verb that signs.
 
-mod index_files;
 mod messages;
 pub mod next_step;
 
@@ -17,7 +16,7 @@ use crate::passphrase;
 use crate::places;
 use crate::printer::Printer;
 
-pub use index_files::IndexFiles;
+pub use kubepkg_builder::index_files::IndexFiles;
 pub use messages::{MAX_LEAD, WrittenIndex, later_than};
 
 /// Keys that sign what a verb writes.

@@ -199,7 +199,7 @@ fn write(folder: &Path, now: &Remembered) -> Result<(), CommandError> {
             "drop what was accepted of a repository you do not use any more: kubepkg trust reset",
         ));
     }
-    Pending::write(&file, &text, 0o600)?.replace()
+    Ok(Pending::write(&file, &text, 0o600)?.replace()?)
 }
 
 fn unwritable(folder: &Path, error: std::io::Error) -> CommandError {

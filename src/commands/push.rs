@@ -1,20 +1,14 @@
 //! `push`: a folder as a package tree in a registry.
 
-mod published;
-
-use std::fs::File;
-use std::io::{BufWriter, IntoInnerError, Write as _};
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use kubepkg_core::progress::Progress as _;
+use kubepkg_builder::push::{Outcome, Tree};
 use kubepkg_core::reference::is_host;
-use kubepkg_core::tree::{Artifact, Packed, TreeError, artifact, pack};
-use kubepkg_core::{Descriptor, Digest, Reference};
-use kubepkg_remote::{Content, Registry};
+use kubepkg_core::tree::Packed;
+use kubepkg_core::{Digest, Reference};
 use serde::Serialize;
 
-use self::published::{Published, published};
 use crate::error::CommandError;
 use crate::flags::{Format, Jobs, Reach, Reporting};
 use crate::interrupt;
@@ -115,29 +109,19 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
                 .into());
         }
     }
-    // an unfit folder is refused before anybody is asked
-    let (packed, content) = packed(&arguments.folder)?;
-    let artifact = artifact(
-        &packed,
+    // Pack first, so that an invalid folder is refused before any request.
+    let tree = Tree::pack(
+        &arguments.folder,
         arguments.source.as_deref(),
         arguments.revision.as_deref(),
-    );
+    )?;
+    let packed = tree.packed();
     let registry = arguments.reach.client(None, &JOBS)?.registry();
     let again = "run the same command again; what was published by then is found there";
     let answer = interrupt::run(printer, again, async {
-        if let Some(there) = published(&registry, &reference, &packed).await? {
-            return Ok(answer_of(&reference, &packed, &there));
-        }
-        push(&registry, &reference, &packed, content, &artifact, printer).await?;
-        let now = Published {
-            digest: artifact.descriptor.digest,
-            layer: packed.layer.clone(),
-            content: packed.content,
-        };
-        Ok(Answer {
-            pushed: true,
-            ..answer_of(&reference, &packed, &now)
-        })
+        let meter = Arc::new(Meter::new(printer));
+        let outcome = tree.push(&registry, &reference, meter).await?;
+        Ok(answer_of(&reference, packed, &outcome))
     })?;
     let what = format!(
         "{} ({}), content {}",
@@ -156,18 +140,19 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     }
 }
 
-fn answer_of(reference: &Reference, packed: &Packed, there: &Published) -> Answer {
+fn answer_of(reference: &Reference, packed: &Packed, outcome: &Outcome) -> Answer {
+    let published = &outcome.published;
     Answer {
-        reference: reference.pinned(there.digest).to_string(),
-        digest: there.digest,
-        content: there.content,
+        reference: reference.pinned(published.digest).to_string(),
+        digest: published.digest,
+        content: published.content,
         layer: Layer {
-            digest: there.layer.digest,
-            size: there.layer.size,
+            digest: published.layer.digest,
+            size: published.layer.size,
         },
         files: packed.files,
         bytes: packed.bytes,
-        pushed: false,
+        pushed: outcome.pushed,
     }
 }
 
@@ -225,56 +210,6 @@ fn has_login(text: &str) -> bool {
         before = rest;
     }
     false
-}
-
-/// The packed folder, in a file that has no name and ends with this process.
-fn packed(folder: &std::path::Path) -> anyhow::Result<(Packed, Content)> {
-    let failed = |error| TreeError::Write(error);
-    let mut out = BufWriter::new(tempfile::tempfile().map_err(failed)?);
-    let packed = pack(folder, &mut out)?;
-    out.flush().map_err(failed)?;
-    let file: File = out.into_inner().map_err(IntoInnerError::into_error)?;
-    let content = Content::File(Arc::new(file), packed.layer.size);
-    Ok((packed, content))
-}
-
-async fn push(
-    registry: &Registry,
-    reference: &Reference,
-    packed: &Packed,
-    content: Content,
-    artifact: &Artifact,
-    printer: &Printer,
-) -> anyhow::Result<()> {
-    let meter = Arc::new(Sending(Meter::new(printer)));
-    meter.0.begin("pushing", packed.layer.size);
-    let blobs: [(&Descriptor, Content); 2] = [
-        (&packed.layer, content),
-        (
-            &artifact.config_descriptor,
-            Content::Bytes(artifact.config.into()),
-        ),
-    ];
-    let progress: Arc<dyn kubepkg_remote::Progress> = meter.clone();
-    for (blob, content) in blobs {
-        registry
-            .push_blob(reference, blob, &content, &progress)
-            .await?;
-    }
-    meter.0.end();
-    let kind = &artifact.descriptor.media_type;
-    let bytes = artifact.manifest.clone().into();
-    registry.push_manifest(reference, kind, bytes).await?;
-    Ok(())
-}
-
-/// Bytes that are sent a second time count too, up to the total.
-struct Sending(Meter);
-
-impl kubepkg_remote::Progress for Sending {
-    fn received(&self, bytes: u64) {
-        self.0.advance(bytes);
-    }
 }
 
 #[cfg(test)]

@@ -1,13 +1,13 @@
 //! `repo index`: a signed index of the package files in a folder.
 
 mod base;
-mod charts;
+mod messages;
 mod replaced;
-mod sources;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use kubepkg_builder::{charts, root_files, sources};
 use kubepkg_core::index::Index;
 use kubepkg_core::index::build::{Draft, Relocation};
 use kubepkg_core::location::CanonicalUrl;
@@ -21,7 +21,6 @@ use crate::flags::{Force, Jobs, Reach, Trust};
 use crate::interrupt;
 use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;
-use crate::root_files;
 use crate::signing::{IndexFiles, SignKeys, WrittenIndex, later_than};
 use crate::units::{count, local_time, parse_duration};
 
@@ -117,8 +116,10 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let client = arguments
         .reach
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
-    let mut draft = sources::collect(&arguments.folder, printer)?;
-    charts::warn_of_secrets(&draft, printer);
+    let mut draft = sources::collect(&arguments.folder, &mut |file| {
+        messages::skipped(&file, printer)
+    })?;
+    messages::warn_of_secrets(&draft, printer);
     if let Some(url) = &arguments.url {
         draft.set_repository(served_at(url)?);
     }
@@ -126,7 +127,10 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let made = interrupt::run(printer, again, async {
         let before = merge(&client, &arguments, &mut draft, printer).await?;
         let jobs = usize::from(arguments.jobs.jobs);
-        let pinned = charts::pin(&client, &mut draft, jobs, printer).await?;
+        let pinned = charts::pin(&client, &mut draft, jobs, |chart| {
+            messages::pinned(chart, printer)
+        })
+        .await?;
         if arguments.verify {
             let compared = charts::verify(&client, draft.charts(), jobs).await?;
             let charts = count(compared, "chart has", "charts have");

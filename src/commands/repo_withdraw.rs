@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::str::FromStr;
 use std::time::Duration;
 
+use kubepkg_builder::root_files;
 use kubepkg_core::index::build::{BuildError, Draft};
 use kubepkg_core::index::{Index, Withdrawn};
 use kubepkg_core::keys::PublicKey;
@@ -14,7 +15,6 @@ use kubepkg_core::time::Time;
 use crate::error::CommandError;
 use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;
-use crate::root_files;
 use crate::signing::{IndexFiles, SignKeys, Signers, WrittenIndex, later_than};
 use crate::units::{count, local_time, parse_duration};
 

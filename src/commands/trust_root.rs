@@ -5,6 +5,7 @@ mod roles;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use kubepkg_builder::root_files;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{CURRENT, Root, RootChange, RootDraft, RootError};
 
@@ -12,7 +13,6 @@ use crate::error::CommandError;
 use crate::flags::Force;
 use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;
-use crate::root_files;
 use crate::signing::next_step;
 use crate::units::{local_time, parse_duration};
 

@@ -5,6 +5,7 @@ mod root;
 
 use std::path::{Path, PathBuf};
 
+use kubepkg_builder::root_files;
 use kubepkg_core::text;
 use kubepkg_core::trust::{Anchor, Entry, KeySet};
 use kubepkg_core::yaml::go;
@@ -15,7 +16,6 @@ use crate::error::CommandError;
 use crate::flags::{Format, Reporting, read_trust_file};
 use crate::output::read_file;
 use crate::printer::{Printer, table};
-use crate::root_files;
 
 /// Larger than any root or trust file, in bytes.
 const MAX_FILE: u64 = 16 * 1024 * 1024;

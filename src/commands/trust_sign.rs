@@ -5,6 +5,7 @@ mod packages;
 
 use std::path::{Path, PathBuf};
 
+use kubepkg_builder::root_files;
 use kubepkg_core::api::{ApiVersionError, INDEX_KIND, PACKAGE_SOURCE_KIND};
 use kubepkg_core::index::build::MAX_SOURCE_FILE;
 use kubepkg_core::index::{Index, IndexError, MAX_INDEX};
@@ -16,7 +17,6 @@ use self::packages::Statement;
 use crate::error::CommandError;
 use crate::output::{FolderLock, read_file};
 use crate::printer::Printer;
-use crate::root_files;
 use crate::signing::{IndexFiles, Signers, WrittenIndex, next_step};
 use crate::units::{count, local_time};
 

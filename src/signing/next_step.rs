@@ -5,13 +5,13 @@
 
 use std::path::Path;
 
+use kubepkg_builder::root_files;
 use kubepkg_core::index::Index;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{CURRENT, Root, numbered};
 
 use super::IndexFiles;
 use crate::error::CommandError;
-use crate::root_files;
 
 const INDEX: &str = "index.yaml";
 

@@ -14,6 +14,15 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("kubepkg-importer", &["kubepkg-core", "kubepkg-remote"]),
     ("kubepkg-mirror", &["kubepkg-core"]),
     ("kubepkg-node-config", &["kubepkg-core"]),
+    (
+        "kubepkg-builder",
+        &[
+            "kubepkg-core",
+            "kubepkg-remote",
+            "kubepkg-helm",
+            "kubepkg-images",
+        ],
+    ),
     ("kubepkg-helm", &["kubepkg-core"]),
     ("kubepkg-images", &["kubepkg-core", "kubepkg-helm"]),
     (
@@ -26,6 +35,7 @@ const ARROWS: &[(&str, &[&str])] = &[
             "kubepkg-mirror",
             "kubepkg-node-config",
             "kubepkg-images",
+            "kubepkg-builder",
             "kubepkg-helm",
         ],
     ),
@@ -233,6 +243,7 @@ fn libraries_read_no_environment() {
         "mirror",
         "node-config",
         "images",
+        "builder",
         "helm",
     ] {
         for word in ["env::var", "env::home_dir", "env::args"] {

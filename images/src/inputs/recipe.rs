@@ -32,7 +32,7 @@ fn text<'n>(node: &'n Node<'_>, name: &str) -> Option<&'n str> {
 fn of_kind(source: &str, given: &str, kind: &str) -> Vec<Node<'static>> {
     split(given)
         .iter()
-        .filter_map(|document| documents::parse(&document, source).ok())
+        .filter_map(|document| documents::parse(document, source).ok())
         .flatten()
         .filter(|root| text(root, "kind") == Some(kind))
         .collect()

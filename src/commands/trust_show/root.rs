@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use kubepkg_builder::root_files::{self, RootFile};
 use kubepkg_core::keys::KeyId;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{Delegation, KeySet, Root};
@@ -10,7 +11,6 @@ use serde_json::{Value, json};
 use super::set_json;
 use crate::flags::Format;
 use crate::printer::{Printer, table};
-use crate::root_files::{self, RootFile};
 use crate::units::{count, local_time};
 
 /// Shows the root in `file`.

@@ -7,8 +7,7 @@ use std::fs::{self, File, TryLockError};
 use std::io;
 use std::path::Path;
 
-use super::{Pending, folder, sync_folder};
-use crate::error::CommandError;
+use super::{FileError, Pending, folder, sync_folder};
 
 /// Starts the names of temporary files that are written only under the lock.
 const STAGED: &str = ".kubepkg-staged-";
@@ -21,14 +20,13 @@ pub struct FolderLock {
 
 impl FolderLock {
     /// Locks the folder of `file`. Passes a notice to `on_wait` if it has to wait.
-    pub fn acquire(file: &Path, on_wait: impl FnOnce(&str)) -> Result<FolderLock, CommandError> {
+    pub fn acquire(file: &Path, on_wait: impl FnOnce(&str)) -> Result<FolderLock, FileError> {
         let path = folder(file);
         let failed = |error: io::Error| match error.kind() {
-            io::ErrorKind::NotFound => {
-                CommandError::failed("cannot write the file: its folder does not exist")
-                    .at(file.display())
-            }
-            _ => CommandError::write("cannot lock the folder", error).at(path.display()),
+            io::ErrorKind::NotFound => FileError::NoFolder {
+                path: file.to_owned(),
+            },
+            _ => FileError::write("lock the folder", path, error),
         };
         let open = File::open(path).map_err(failed)?;
         match open.try_lock() {
@@ -58,19 +56,19 @@ impl FolderLock {
     }
 
     /// Writes the next content of `target` to a temporary file beside it.
-    pub fn stage(&self, target: &Path, content: &[u8]) -> Result<Pending, CommandError> {
+    pub fn stage(&self, target: &Path, content: &[u8]) -> Result<Pending, FileError> {
         Pending::with_prefix(STAGED, target, content, 0o644)
     }
 
     /// Replaces `file` with a symbolic link in one step. Does nothing on a file system without
     /// links, such as FAT.
-    pub fn replace_with_link(&self, file: &Path, destination: &Path) -> Result<(), CommandError> {
+    pub fn replace_with_link(&self, file: &Path, destination: &Path) -> Result<(), FileError> {
         let link = tempfile::Builder::new()
             .prefix(STAGED)
             .make_in(folder(file), |path| {
                 std::os::unix::fs::symlink(destination, path)
             });
-        let failed = |error| CommandError::write("cannot write the file", error).at(file.display());
+        let failed = |error| FileError::write("write the file", file, error);
         match link {
             Ok(link) => link.persist(file).map_err(|e| failed(e.error))?,
             Err(error) => match error.kind() {

@@ -1,18 +1,15 @@
 //! A root of trust as files: `root.yaml` and, byte for byte the same, `root/<N>.yaml`.
 //!
-//! Both are published beside the index. Who reads a repository compares them, so they are
-//! always written together.
+//! Both are published beside the index. Clients compare them, so they are always written together.
 
 use std::path::{Path, PathBuf};
 
-use kubepkg_core::error::Classify as _;
 use kubepkg_core::keys::KeyId;
 use kubepkg_core::trust::{CURRENT, KeySet, MAX_ROOT, Root, numbered};
 
-use crate::error::CommandError;
-use crate::output::{FolderLock, exists, read_file};
+use crate::files::{FileError, FolderLock, exists, read_file};
 
-/// A root and where it was read.
+/// A root and the bytes it was parsed from.
 #[derive(Debug)]
 pub struct RootFile {
     /// The root.
@@ -22,24 +19,16 @@ pub struct RootFile {
 }
 
 /// Reads a root.
-pub fn read(file: &Path) -> Result<RootFile, CommandError> {
+pub fn read(file: &Path) -> Result<RootFile, FileError> {
     let bytes = read_file(file, MAX_ROOT as u64)?;
-    let root = parse(&bytes, file)?;
+    let root = Root::read(&bytes).map_err(|error| FileError::Root {
+        path: file.to_owned(),
+        error: Box::new(error),
+    })?;
     Ok(RootFile { root, bytes })
 }
 
-/// The root these bytes of `file` are.
-fn parse(bytes: &[u8], file: &Path) -> Result<Root, CommandError> {
-    Root::read(bytes).map_err(|error| {
-        let told = CommandError::refused(error.to_string()).at(file.display());
-        match error.hint() {
-            Some(hint) => told.hint(hint),
-            None => told,
-        }
-    })
-}
-
-fn read_if_present(file: &Path) -> Result<Option<RootFile>, CommandError> {
+fn read_if_present(file: &Path) -> Result<Option<RootFile>, FileError> {
     exists(file)?.then(|| read(file)).transpose()
 }
 
@@ -61,7 +50,7 @@ pub fn repository_folder(file: &Path) -> PathBuf {
 }
 
 /// Locks all files of the root that `file` belongs to, and the index beside them.
-pub fn lock(file: &Path, on_wait: impl FnOnce(&str)) -> Result<FolderLock, CommandError> {
+pub fn lock(file: &Path, on_wait: impl FnOnce(&str)) -> Result<FolderLock, FileError> {
     match number_in_chain(file) {
         Some(_) => FolderLock::acquire(&repository_folder(file).join(CURRENT), on_wait),
         None => FolderLock::acquire(file, on_wait),
@@ -70,7 +59,7 @@ pub fn lock(file: &Path, on_wait: impl FnOnce(&str)) -> Result<FolderLock, Comma
 
 /// The other file that holds the same root: `root/<N>.yaml` for a `root.yaml`, and `root.yaml`
 /// for the current `root/<N>.yaml`. A file of another name has none.
-pub fn twin(file: &Path, version: u32) -> Result<Option<PathBuf>, CommandError> {
+pub fn twin(file: &Path, version: u32) -> Result<Option<PathBuf>, FileError> {
     let folder = repository_folder(file);
     if file.ends_with(CURRENT) {
         return Ok(Some(folder.join(numbered(version))));
@@ -84,12 +73,12 @@ pub fn twin(file: &Path, version: u32) -> Result<Option<PathBuf>, CommandError> 
 }
 
 /// Reads version `number` of the chain that `file` belongs to, if it is there.
-pub fn version_beside(file: &Path, number: u32) -> Result<Option<RootFile>, CommandError> {
+pub fn version_beside(file: &Path, number: u32) -> Result<Option<RootFile>, FileError> {
     read_if_present(&repository_folder(file).join(numbered(number)))
 }
 
 /// Reads the version before `root`, if the chain of `file` has it.
-pub fn previous(file: &Path, root: &Root) -> Result<Option<Root>, CommandError> {
+pub fn previous(file: &Path, root: &Root) -> Result<Option<Root>, FileError> {
     match root.version {
         ..=1 => Ok(None),
         version => Ok(version_beside(file, version - 1)?.map(|read| read.root)),
@@ -97,13 +86,13 @@ pub fn previous(file: &Path, root: &Root) -> Result<Option<Root>, CommandError> 
 }
 
 /// Reads the `root.yaml` beside an index, if there is one.
-pub fn beside_index(index: &Path) -> Result<Option<Root>, CommandError> {
+pub fn beside_index(index: &Path) -> Result<Option<Root>, FileError> {
     Ok(read_if_present(&index.with_file_name(CURRENT))?.map(|read| read.root))
 }
 
 /// Writes `root` to `file` and its twin, and returns the twin. Twins that were equal are equal
 /// at every moment.
-pub fn write(lock: &FolderLock, file: &Path, root: &Root) -> Result<Option<PathBuf>, CommandError> {
+pub fn write(lock: &FolderLock, file: &Path, root: &Root) -> Result<Option<PathBuf>, FileError> {
     let text = root.to_yaml();
     let Some(twin) = twin(file, root.version)? else {
         lock.stage(file, text.as_bytes())?.replace()?;
@@ -128,11 +117,7 @@ pub fn write(lock: &FolderLock, file: &Path, root: &Root) -> Result<Option<PathB
 }
 
 /// Copies `old` into the chain beside `file` and returns its path. Only a `root.yaml` has a chain.
-pub fn keep(
-    lock: &FolderLock,
-    file: &Path,
-    old: &RootFile,
-) -> Result<Option<PathBuf>, CommandError> {
+pub fn keep(lock: &FolderLock, file: &Path, old: &RootFile) -> Result<Option<PathBuf>, FileError> {
     if !file.ends_with(CURRENT) {
         return Ok(None);
     }
@@ -142,11 +127,11 @@ pub fn keep(
     Ok(Some(kept))
 }
 
-fn make_folder(of: &Path) -> Result<(), CommandError> {
+fn make_folder(of: &Path) -> Result<(), FileError> {
     let folder = of.parent().filter(|folder| !folder.as_os_str().is_empty());
     let Some(folder) = folder else { return Ok(()) };
     std::fs::create_dir_all(folder)
-        .map_err(|error| CommandError::write("cannot make the folder", error).at(folder.display()))
+        .map_err(|error| FileError::write("make the folder", folder, error))
 }
 
 /// `root.yaml and root/1.yaml (the same bytes)`.

@@ -14,8 +14,7 @@ use kubepkg_core::index::signature::{Entry, MAX_SIGNATURE_FILE, MAX_SIGNATURES, 
 use kubepkg_core::keys::{KeyId, PrivateKey};
 use kubepkg_core::trust::sign_index;
 
-use crate::error::CommandError;
-use crate::output::{FolderLock, exists, read_file};
+use crate::files::{FileError, FolderLock, exists, read_file};
 
 /// The paths of an index and of its signature file.
 #[derive(Debug)]
@@ -38,19 +37,19 @@ impl IndexFiles {
     }
 
     /// Reads the bytes of the index.
-    pub fn read(&self) -> Result<Vec<u8>, CommandError> {
+    pub fn read(&self) -> Result<Vec<u8>, FileError> {
         read_file(&self.index, MAX_INDEX)
     }
 
     /// The entries of the signature file: none if it is missing or malformed.
-    pub fn signatures(&self) -> Result<Vec<Entry>, CommandError> {
+    pub fn signatures(&self) -> Result<Vec<Entry>, FileError> {
         let parsed = Signatures::parse(&self.signature_bytes()?.unwrap_or_default());
         Ok(parsed
             .map(|file| file.entries().to_vec())
             .unwrap_or_default())
     }
 
-    fn signature_bytes(&self) -> Result<Option<Vec<u8>>, CommandError> {
+    fn signature_bytes(&self) -> Result<Option<Vec<u8>>, FileError> {
         let read = || read_file(&self.signature, MAX_SIGNATURE_FILE);
         exists(&self.signature)?.then(read).transpose()
     }
@@ -61,7 +60,7 @@ impl IndexFiles {
         lock: &FolderLock,
         text: &[u8],
         keys: impl Iterator<Item = (&'k KeyId, &'k PrivateKey)>,
-    ) -> Result<(), CommandError> {
+    ) -> Result<(), FileError> {
         let keys: Vec<_> = keys.collect();
         let sign = |(id, key): &(&KeyId, &PrivateKey)| Entry {
             key_id: id.to_string(),
@@ -93,10 +92,7 @@ impl IndexFiles {
 
     /// The signatures, without the stale ones of `keys` that killed updates left behind. Those
     /// would otherwise pile up beyond the length that readers accept.
-    fn current_signatures(
-        &self,
-        keys: &[(&KeyId, &PrivateKey)],
-    ) -> Result<Vec<Entry>, CommandError> {
+    fn current_signatures(&self, keys: &[(&KeyId, &PrivateKey)]) -> Result<Vec<Entry>, FileError> {
         let mut entries = self.signatures()?;
         if entries.len() > keys.len() {
             let text = self.read()?;
@@ -114,15 +110,14 @@ impl IndexFiles {
         lock: &FolderLock,
         text: &[u8],
         keys: impl Iterator<Item = &'k PrivateKey>,
-    ) -> Result<(), CommandError> {
+    ) -> Result<(), FileError> {
         let mut file = self.signature_bytes()?;
         for key in keys {
-            let signed = sign_index(file.as_deref(), text, key).map_err(|error| {
-                CommandError::refused("cannot read the existing signature file")
-                    .at(self.signature.display())
-                    .because(error)
-                    .hint("remove it, then sign again")
-            })?;
+            let signed =
+                sign_index(file.as_deref(), text, key).map_err(|error| FileError::Signatures {
+                    path: self.signature.clone(),
+                    source: error,
+                })?;
             file = Some(signed.into_bytes());
         }
         file.map_or(Ok(()), |file| lock.stage(&self.signature, &file)?.replace())
