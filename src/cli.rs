@@ -22,8 +22,7 @@ use settings_file::SettingsFile;
 
 use crate::commands;
 use crate::commands::mirror_user::MirrorUserVerb;
-pub use crate::flags::{Force, Jobs, Reach, Reporting, Sources, package_request};
-pub use crate::flags::{Format, Logging};
+use crate::flags::{Format, Logging};
 
 /// Package management for Kubernetes that works behind an air gap.
 ///

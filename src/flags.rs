@@ -9,7 +9,7 @@ mod requests;
 mod sources;
 mod trust;
 
-pub use network::{Jobs, Reach};
+pub use network::{Jobs, Network};
 pub use output::{ColorChoice, Force, Format, LogFormat, Logging, Reporting};
 pub use requests::package_request;
 pub use sources::{Chosen, Sources, has_unused_parts, repository_url};

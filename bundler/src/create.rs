@@ -20,6 +20,7 @@ use kubepkg_core::text::one_line;
 use kubepkg_core::time::Time;
 use kubepkg_core::trust::{Clock, Given, Remembered};
 use kubepkg_remote::Client;
+use kubepkg_remote::repository::{locate, trust_entries};
 
 use crate::assemble::assemble;
 use crate::choose::{Choice, Chosen, choose, used};
@@ -125,10 +126,9 @@ pub async fn create_with_finder(
     finder: Option<Arc<dyn ImageFinder>>,
     progress: &dyn Progress,
 ) -> Result<Created, CreateError> {
-    let places = repositories::places(client, &options.repositories).await?;
+    let places = locate(client, &options.repositories).await?;
     let mut remembered = options.remembered.clone();
-    let entries =
-        repositories::entries(&options.given, &places, &remembered, options.change_trust)?;
+    let entries = trust_entries(&options.given, &places, &remembered, options.change_trust)?;
     let clock = Clock {
         max_age: options.max_age,
         ..remembered.clock(options.now)

@@ -1,8 +1,6 @@
 //! Finds the images of packages that pin none. This module decides which charts are rendered with
 //! which values; the caller's [`ImageFinder`] renders them.
 
-mod compose;
-
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -157,7 +155,10 @@ fn release(
             Some((_, archive)) => (ChartContent::Archive(archive.clone()), Vec::new()),
             None => return Ok(None),
         },
-        (None, Some(tree), Some(source)) => compose::chart(tree, &source.path, variant, component)?,
+        (None, Some(tree), Some(source)) => {
+            let (files, values) = tree::compose_chart(tree, &source.path, variant, component)?;
+            (ChartContent::Files(files), values)
+        }
         _ => return Ok(None),
     };
     let install = component.install.clone().unwrap_or_default();

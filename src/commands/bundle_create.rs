@@ -22,8 +22,8 @@ use kubepkg_core::time::Time;
 use kubepkg_core::trust::Remembered;
 
 use crate::cache::Cache;
-use crate::cli::{Force, Jobs, Reach, Sources, package_request};
 use crate::error::CommandError;
+use crate::flags::{Force, Jobs, Network, Sources, package_request};
 use crate::interrupt;
 use crate::printer::{Printer, table};
 use crate::progress::Meter;
@@ -94,7 +94,7 @@ pub struct Arguments {
     pub sources: Sources,
     /// How to reach others.
     #[command(flatten)]
-    pub reach: Reach,
+    pub network: Network,
     /// How hard to work.
     #[command(flatten)]
     pub jobs: Jobs,
@@ -158,7 +158,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let signers = arguments.keys.read(printer)?;
     let keys: Vec<&PrivateKey> = signers.keys().map(|(_, key)| key).collect();
     let client = arguments
-        .reach
+        .network
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     let tables = Cache::of_user();
     let meter = Meter::new(printer);

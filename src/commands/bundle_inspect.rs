@@ -7,8 +7,8 @@ use std::path::PathBuf;
 use kubepkg_core::bundle::open_head;
 use serde_json::json;
 
-use crate::cli::{Format, Reporting};
 use crate::error::CommandError;
+use crate::flags::{Format, Reporting};
 use crate::printer::Printer;
 use crate::summary;
 

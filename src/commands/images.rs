@@ -14,7 +14,7 @@ use kubepkg_images::inputs::read_text;
 use kubepkg_images::{Error, Inputs, Report, Rules, Search};
 
 use crate::error::CommandError;
-use crate::flags::{Jobs, Reach};
+use crate::flags::{Jobs, Network};
 use crate::printer::Printer;
 use crate::units::count;
 use crate::{interrupt, places};
@@ -65,7 +65,7 @@ pub struct Arguments {
     pub mirror: Option<String>,
     /// How to reach others.
     #[command(flatten)]
-    pub reach: Reach,
+    pub network: Network,
     /// How hard to work.
     #[command(flatten)]
     pub jobs: Jobs,

@@ -16,7 +16,7 @@ use kubepkg_remote::repository::Repositories;
 
 use crate::config::Config;
 use crate::error::CommandError;
-use crate::flags::{Force, Format, Jobs, Reach, Reporting, Sources, package_request};
+use crate::flags::{Force, Format, Jobs, Network, Reporting, Sources, package_request};
 use crate::output::{Pending, exists};
 use crate::printer::{Printer, table};
 use crate::repositories;
@@ -76,7 +76,7 @@ pub struct Arguments {
     pub mirror: Option<String>,
     /// How to reach others.
     #[command(flatten)]
-    pub reach: Reach,
+    pub network: Network,
     /// How hard to work.
     #[command(flatten)]
     pub jobs: Jobs,
@@ -142,7 +142,7 @@ fn open(arguments: &Arguments, printer: &Printer) -> anyhow::Result<Option<Repos
         }
     }
     let client = arguments
-        .reach
+        .network
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     Ok(Some(repositories::open(
         &client,

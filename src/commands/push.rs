@@ -10,7 +10,7 @@ use kubepkg_core::{Digest, Reference};
 use serde::Serialize;
 
 use crate::error::CommandError;
-use crate::flags::{Format, Jobs, Reach, Reporting};
+use crate::flags::{Format, Jobs, Network, Reporting};
 use crate::interrupt;
 use crate::printer::Printer;
 use crate::progress::Meter;
@@ -37,7 +37,7 @@ pub struct Arguments {
     pub reporting: Reporting,
     /// How to reach the registry.
     #[command(flatten)]
-    pub reach: Reach,
+    pub network: Network,
 }
 
 const EXAMPLE: &str = "Example:\n  kubepkg push web registry.example.com/packages/web:1.0.0-1";
@@ -116,7 +116,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
         arguments.revision.as_deref(),
     )?;
     let packed = tree.packed();
-    let registry = arguments.reach.client(None, &JOBS)?.registry();
+    let registry = arguments.network.client(None, &JOBS)?.registry();
     let again = "run the same command again; what was published by then is found there";
     let answer = interrupt::run(printer, again, async {
         let meter = Arc::new(Meter::new(printer));

@@ -17,7 +17,7 @@ use kubepkg_remote::Client;
 use self::base::Base;
 use self::replaced::ReplacedIndex;
 use crate::error::CommandError;
-use crate::flags::{Force, Jobs, Reach, Trust};
+use crate::flags::{Force, Jobs, Network, Trust};
 use crate::interrupt;
 use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;
@@ -94,7 +94,7 @@ pub struct Arguments {
     pub mirror: Option<String>,
     /// How to reach others.
     #[command(flatten)]
-    pub reach: Reach,
+    pub network: Network,
     /// How hard to work.
     #[command(flatten)]
     pub jobs: Jobs,
@@ -114,7 +114,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     // Another command may have written the output in the meantime.
     let target = lock.zip(check_output(&arguments)?);
     let client = arguments
-        .reach
+        .network
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     let mut draft = sources::collect(&arguments.folder, &mut |file| {
         messages::skipped(&file, printer)

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use super::search::{label, withdrawn};
 use crate::config::Config;
 use crate::error::CommandError;
-use crate::flags::{Format, Jobs, Reach, Reporting, Sources, Trust, repository_url};
+use crate::flags::{Format, Jobs, Network, Reporting, Sources, Trust, repository_url};
 use crate::interrupt;
 use crate::printer::{Printer, table};
 use crate::repositories::{self, why};
@@ -86,7 +86,7 @@ struct Of {
     mirror: Option<String>,
     /// How to reach others.
     #[command(flatten)]
-    reach: Reach,
+    reach: Network,
     /// How hard to work.
     #[command(flatten)]
     jobs: Jobs,
@@ -149,7 +149,7 @@ struct Shown {
 /// Shows an index.
 pub fn run_show(arguments: Show, printer: &Printer) -> anyhow::Result<()> {
     let of = &arguments.of;
-    let client = of.reach.client(of.mirror.as_deref(), &of.jobs)?;
+    let client = of.network.client(of.mirror.as_deref(), &of.jobs)?;
     let shown = if of.can_be_judged(&client, printer)? {
         let opened = of.open(&client, printer)?;
         Shown {
@@ -174,7 +174,7 @@ pub fn run_show(arguments: Show, printer: &Printer) -> anyhow::Result<()> {
 /// Verifies an index.
 pub fn run_verify(arguments: Verify, printer: &Printer) -> anyhow::Result<()> {
     let of = &arguments.of;
-    let client = of.reach.client(of.mirror.as_deref(), &of.jobs)?;
+    let client = of.network.client(of.mirror.as_deref(), &of.jobs)?;
     let opened = of.open(&client, printer)?;
     match arguments.reporting.output {
         Format::Json => {

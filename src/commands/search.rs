@@ -7,7 +7,7 @@ use kubepkg_core::select::{Catalog, Selection};
 use kubepkg_remote::repository::Repository;
 use serde_json::{Value, json};
 
-use crate::flags::{Format, Jobs, Reach, Reporting, Sources};
+use crate::flags::{Format, Jobs, Network, Reporting, Sources};
 use crate::printer::{Printer, table};
 use crate::repositories;
 
@@ -43,7 +43,7 @@ pub struct Arguments {
     pub mirror: Option<String>,
     /// How to reach others.
     #[command(flatten)]
-    pub reach: Reach,
+    pub network: Network,
     /// How hard to work.
     #[command(flatten)]
     pub jobs: Jobs,
@@ -66,7 +66,7 @@ struct Found<'a> {
 /// Searches.
 pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let client = arguments
-        .reach
+        .network
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     let repositories = repositories::open(&client, &arguments.sources, printer)?;
     let catalog = repositories.catalog();

@@ -12,7 +12,7 @@ const NETWORK: &str = "Network";
 
 /// How registries and servers are reached.
 #[derive(Clone, Debug, Args)]
-pub struct Reach {
+pub struct Network {
     /// Use plain HTTP for this host[:port]; loopback addresses need no flag (repeatable)
     #[arg(help_heading = NETWORK, long, value_name = "HOST")]
     pub plain_http: Vec<String>,
@@ -35,7 +35,7 @@ pub struct Reach {
     pub hosts_dir: Option<PathBuf>,
 }
 
-impl Reach {
+impl Network {
     /// A client that reaches others this way, through `mirror` where one is given.
     pub fn client(&self, mirror: Option<&str>, jobs: &Jobs) -> anyhow::Result<Client> {
         let mirror = mirror

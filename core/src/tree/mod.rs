@@ -5,6 +5,7 @@
 //! the digest of its archive before compression, as another program compresses it differently.
 
 mod artifact;
+mod compose;
 mod files;
 mod gzip;
 mod pack;
@@ -18,6 +19,7 @@ use std::path::PathBuf;
 use crate::error::{Classify, Kind, shown};
 
 pub use artifact::{Artifact, CONTENT_DIGEST, artifact, content_digest, layer};
+pub use compose::{ComposeError, compose_chart};
 pub use pack::{Packed, pack};
 pub use read::read_files;
 pub use unpacked::Unpacked;

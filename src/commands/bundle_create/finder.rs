@@ -1,10 +1,10 @@
 //! Finds the images of a chart for the bundler, the way `kubepkg images` does.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use kubepkg_bundler::{ChartContent, FindError, FoundImages, ImageFinder, Release};
 use kubepkg_core::error::shown;
-use kubepkg_images::helm::{Helm, Options};
+use kubepkg_helm::{Helm, Options};
 use kubepkg_images::{Chart, How, Inputs, Rules, Search};
 
 use crate::places;
@@ -58,21 +58,6 @@ fn read_chart(release: &Release) -> Result<Chart, FindError> {
     let origin = shown(&release.name);
     match &release.chart {
         ChartContent::Archive(archive) => Ok(Chart::from_archive(&origin, archive)?),
-        ChartContent::Files(files) => {
-            let folder = tempfile::tempdir()?;
-            for (path, content) in files {
-                write_file(&folder.path().join(path), content)?;
-            }
-            let mut chart = Chart::open(folder.path())?;
-            chart.origin = origin;
-            Ok(chart)
-        }
+        ChartContent::Files(files) => Ok(Chart::from_files(&origin, files)?),
     }
-}
-
-fn write_file(path: &Path, content: &[u8]) -> std::io::Result<()> {
-    if let Some(folder) = path.parent() {
-        std::fs::create_dir_all(folder)?;
-    }
-    std::fs::write(path, content)
 }

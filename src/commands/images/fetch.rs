@@ -24,7 +24,7 @@ pub fn wanted(arguments: &Arguments, inputs: &mut Inputs, printer: &Printer) -> 
         return Ok(());
     }
     let client = arguments
-        .reach
+        .network
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     let again = "nothing was changed; run the same command again";
     interrupt::run(printer, again, async {

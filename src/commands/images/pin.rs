@@ -18,7 +18,7 @@ pub fn all(
     printer: &Printer,
 ) -> anyhow::Result<Vec<Reference>> {
     let client = arguments
-        .reach
+        .network
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     let slots = Arc::new(Semaphore::new(usize::from(arguments.jobs.jobs)));
     let again = "nothing was changed; run the same command again";

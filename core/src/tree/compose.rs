@@ -1,25 +1,33 @@
 //! Builds the chart of a component from a package tree.
 
-use kubepkg_core::api::{Component, Library, Variant};
-use kubepkg_core::error::shown;
+use std::collections::BTreeMap;
 
-use super::{ChartContent, Files};
+use crate::api::{Component, Library, Variant};
+use crate::error::shown;
+
+/// File contents by relative path.
+type Files = BTreeMap<String, Vec<u8>>;
+
+/// A package tree lacks a file or library that a component needs.
+#[derive(Debug, thiserror::Error)]
+#[error("the package tree lacks {} for component {}", shown(.missing), shown(.component))]
+pub struct ComposeError {
+    missing: String,
+    component: String,
+}
 
 /// Returns the chart of `component` below `root`, with its libraries, and the values to apply.
 ///
 /// The first of the component's values files replaces `values.yaml`; the others are merged in.
-pub fn chart(
+pub fn compose_chart(
     tree: &Files,
     root: &str,
     variant: &Variant,
     component: &Component,
-) -> Result<(ChartContent, Vec<Vec<u8>>), String> {
-    let missing = |what: &str| {
-        format!(
-            "the package tree lacks {} for component {}",
-            shown(what),
-            shown(&component.name)
-        )
+) -> Result<(Files, Vec<Vec<u8>>), ComposeError> {
+    let missing = |what: &str| ComposeError {
+        missing: what.to_owned(),
+        component: component.name.clone(),
     };
     let mut files = folder(tree, root, &component.path);
     if !files.contains_key("Chart.yaml") {
@@ -45,7 +53,7 @@ pub fn chart(
     if !values.is_empty() {
         files.insert("values.yaml".to_owned(), values.remove(0));
     }
-    Ok((ChartContent::Files(files), values))
+    Ok((files, values))
 }
 
 fn library_name(library: &Library) -> &str {
@@ -87,14 +95,13 @@ mod tests {
             "p/lib/common/Chart.yaml",
         ];
         let tree: Files = paths.map(|path| (path.to_owned(), path.into())).into();
-        let variant: Variant = kubepkg_core::yaml::strict::from_str(
+        let variant: Variant = crate::yaml::strict::from_str(
             "name: default\nlibraries: [{path: lib/common}]\ncomponents:\n\
              - {name: web, path: ./web/, libraries: [common], valuesFiles: [a.yaml, b.yaml]}\n",
         )
         .unwrap();
         let component = &variant.components[0];
-        let Ok((ChartContent::Files(files), values)) = chart(&tree, "/p", &variant, component)
-        else {
+        let Ok((files, values)) = compose_chart(&tree, "/p", &variant, component) else {
             panic!("no chart");
         };
         assert_eq!(files.len(), 5);
@@ -104,7 +111,10 @@ mod tests {
             b"p/lib/common/Chart.yaml"
         );
         assert_eq!(values, [b"p/web/b.yaml"]);
-        let error = chart(&tree, "other", &variant, component).unwrap_err();
-        assert_eq!(error, "the package tree lacks Chart.yaml for component web");
+        let error = compose_chart(&tree, "other", &variant, component).unwrap_err();
+        assert_eq!(
+            error.to_string(),
+            "the package tree lacks Chart.yaml for component web"
+        );
     }
 }
