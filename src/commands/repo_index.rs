@@ -17,7 +17,7 @@ use kubepkg_remote::Client;
 use self::base::Base;
 use self::replaced::ReplacedIndex;
 use crate::error::CommandError;
-use crate::flags::{Force, Jobs, Network, Trust};
+use crate::flags::{Force, Jobs, Network, Trust, without_secrets};
 use crate::interrupt;
 use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;
@@ -241,6 +241,7 @@ async fn merge(
     let trust = &arguments.trust;
     let change = arguments.change_trust;
     let base = base::load(client, text, trust, change, printer).await?;
+    let text = without_secrets(text);
     let Base::Found { index, checked } = base else {
         printer.say(&format!("{text} does not exist yet: starting a new index"));
         return Ok(Before::default());

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
-use kubepkg_core::location::CanonicalUrl;
+use kubepkg_core::location::{CanonicalUrl, redacted};
 use kubepkg_core::trust::{Given, Remembered};
 
 use super::trust::{TRUST, Trust};
@@ -112,6 +112,14 @@ pub fn has_unused_parts(text: &str) -> bool {
     };
     let authority = rest.split(['/', '?', '#']).next().unwrap_or_default();
     scheme != "file" && (authority.contains('@') || rest.contains(['?', '#']))
+}
+
+/// A URL or path for messages, without the parts of a URL that may be secret.
+pub fn without_secrets(text: &str) -> String {
+    match text.contains("://") {
+        true => redacted(text),
+        false => text.to_owned(),
+    }
 }
 
 /// The canonical URL of a repository given as URL or as the path of its index file (or of the

@@ -1,5 +1,6 @@
 //! A publisher's files stay valid through concurrent commands, crashes and key rotation.
 
+mod arguments;
 mod concurrent;
 mod crashes;
 mod rotation;

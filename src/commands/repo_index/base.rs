@@ -16,7 +16,7 @@ use kubepkg_remote::repository::{
 
 use crate::commands::search::{label, withdrawn};
 use crate::error::CommandError;
-use crate::flags::{Trust, repository_url};
+use crate::flags::{Trust, repository_url, without_secrets};
 use crate::printer::Printer;
 use crate::state::State;
 
@@ -47,6 +47,7 @@ pub async fn load(
         Err(error) if error.kind() == Kind::NotFound => return Ok(Base::Missing),
         Err(error) => return Err(error.into()),
     };
+    let text = &without_secrets(text);
     let bytes = match client.fetch(&url, MAX_INDEX).await {
         Ok(fetched) => fetched.bytes,
         Err(error) if error.kind() == Kind::NotFound => return Ok(Base::Missing),

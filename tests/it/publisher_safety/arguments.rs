@@ -1,0 +1,18 @@
+//! URLs with secrets, links and `~` in arguments.
+
+use super::*;
+use crate::publisher::Publisher;
+
+#[test]
+fn merge_does_not_print_the_secrets_of_its_url() {
+    let scratch = published();
+    let publisher = Publisher::new();
+    let url = publisher.repo().replace("://", "://ann:SECRET@");
+    let line = format!("repo index packages -o - --merge {url}?token=SECRET");
+    let missing = run(&scratch, &line).ok().says("does not exist yet");
+    publisher.publish(&[]);
+    let found = run(&scratch, &line).ok().says("continuing http");
+    for run in [missing, found] {
+        assert!(!run.stderr.contains("SECRET"), "{}", run.stderr);
+    }
+}
