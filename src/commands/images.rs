@@ -8,6 +8,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
+use kubepkg_core::location::redacted;
 use kubepkg_core::text;
 use kubepkg_helm::{Helm, Options};
 use kubepkg_images::inputs::read_text;
@@ -243,6 +244,11 @@ fn read_inputs(paths: &[PathBuf]) -> anyhow::Result<Inputs> {
         if path == Path::new("-") {
             let text = read_text("standard input", std::io::stdin().lock())?;
             inputs.add_text("standard input", text);
+        } else if path.to_string_lossy().contains("://") && !path.exists() {
+            let error = CommandError::not_found("images takes files and folders, not URLs")
+                .at(redacted(&path.to_string_lossy()))
+                .hint("download it first; for a chart, use `helm pull`");
+            return Err(error.into());
         } else {
             inputs.add(path)?;
         }

@@ -16,3 +16,11 @@ fn merge_does_not_print_the_secrets_of_its_url() {
         assert!(!run.stderr.contains("SECRET"), "{}", run.stderr);
     }
 }
+
+#[test]
+fn images_refuses_a_url_without_printing_its_password() {
+    let scratch = published();
+    let refused =
+        run(&scratch, "images http://ann:SECRET@example.com/c@1.0.0").fails(4, "not URLs");
+    assert!(!refused.stderr.contains("SECRET"), "{}", refused.stderr);
+}
