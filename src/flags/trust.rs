@@ -88,7 +88,12 @@ impl FromStr for KeyFor {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        match text.split_once('=') {
+        // A query contains '=' itself, so the file follows the last one.
+        let parts = match text.split_once('=') {
+            Some((url, _)) if url.contains('?') => text.rsplit_once('='),
+            parts => parts,
+        };
+        match parts {
             // a file name may hold '=', but no "://"
             Some((url, file)) if url.contains("://") => {
                 if file.is_empty() {

@@ -24,3 +24,9 @@ fn images_refuses_a_url_without_printing_its_password() {
         run(&scratch, "images http://ann:SECRET@example.com/c@1.0.0").fails(4, "not URLs");
     assert!(!refused.stderr.contains("SECRET"), "{}", refused.stderr);
 }
+
+#[test]
+fn the_url_of_a_key_may_have_a_query() {
+    let scratch = published();
+    verify(&scratch, &format!("--public-key {URL}?a=1&b=2=release.pub")).ok();
+}
