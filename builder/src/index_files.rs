@@ -21,18 +21,26 @@ use crate::files::{FileError, FolderLock, exists, read_file};
 pub struct IndexFiles {
     /// The index.
     pub index: PathBuf,
-    /// The same path with `.sig` appended.
+    /// Its signature file.
     pub signature: PathBuf,
 }
 
 impl IndexFiles {
     /// The files of the index at `index`, which need not exist yet.
+    ///
+    /// Symbolic links are resolved, so that an update changes the real files and keeps the links.
+    /// Lock the folder of the returned [`IndexFiles::index`].
     pub fn at(index: &Path) -> IndexFiles {
-        let mut signature = index.as_os_str().to_owned();
-        signature.push(".sig");
+        let real_index = resolve_link(index);
+        let [named, real] = [index, &real_index].map(|path| path.with_added_extension("sig"));
+        let signature = if !named.exists() && real.exists() {
+            real
+        } else {
+            named
+        };
         IndexFiles {
-            index: index.to_owned(),
-            signature: signature.into(),
+            index: real_index,
+            signature: resolve_link(&signature),
         }
     }
 
@@ -121,5 +129,13 @@ impl IndexFiles {
             file = Some(signed.into_bytes());
         }
         file.map_or(Ok(()), |file| lock.stage(&self.signature, &file)?.replace())
+    }
+}
+
+/// Returns the target of a link, or `path` itself if it is not a link or is dangling.
+fn resolve_link(path: &Path) -> PathBuf {
+    match path.canonicalize() {
+        Ok(target) if path.is_symlink() => target,
+        _ => path.to_owned(),
     }
 }

@@ -92,8 +92,8 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     output::require(file)?;
     // Keys come first, so that a passphrase prompt does not hold the lock.
     let signers = arguments.sign.read(printer)?;
-    let lock = FolderLock::acquire(file, |notice| printer.say(notice))?;
     let files = &IndexFiles::at(file);
+    let lock = FolderLock::acquire(&files.index, |notice| printer.say(notice))?;
     let text = files.read()?;
     let index = Index::read(&text).map_err(|error| {
         CommandError::refused("cannot read the index")

@@ -90,7 +90,8 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let on_wait = |notice: &str| printer.say(notice);
     let lock = match kind {
         FileKind::Root => root_files::lock(file, on_wait)?,
-        FileKind::Index | FileKind::Packages => FolderLock::acquire(file, on_wait)?,
+        FileKind::Index => FolderLock::acquire(&IndexFiles::at(file).index, on_wait)?,
+        FileKind::Packages => FolderLock::acquire(file, on_wait)?,
     };
     match kind {
         FileKind::Root => sign_root(&lock, file, &signers, printer),

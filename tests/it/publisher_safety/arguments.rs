@@ -1,5 +1,7 @@
 //! URLs with secrets, links and `~` in arguments.
 
+use std::os::unix::fs::symlink;
+
 use super::*;
 use crate::publisher::Publisher;
 
@@ -29,4 +31,27 @@ fn images_refuses_a_url_without_printing_its_password() {
 fn the_url_of_a_key_may_have_a_query() {
     let scratch = published();
     verify(&scratch, &format!("--public-key {URL}?a=1&b=2=release.pub")).ok();
+}
+
+#[test]
+fn a_withdrawal_through_links_changes_the_real_files() {
+    let scratch = published();
+    std::fs::create_dir(scratch.path("links")).unwrap();
+    for (name, version) in [("index.yaml", "1.0.0"), ("index.yaml.sig", "2.0.0")] {
+        let link = scratch.path("links").join(name);
+        symlink(scratch.path(name), &link).unwrap();
+        let flags = "--index links/index.yaml --sign-key release.key";
+        run(
+            &scratch,
+            &format!("repo withdraw web@{version} --reason bad-{version} {flags}"),
+        )
+        .ok();
+        assert!(link.is_symlink());
+        assert!(
+            scratch
+                .read("index.yaml")
+                .contains(&format!("bad-{version}"))
+        );
+        verify(&scratch, "--public-key release.pub").ok();
+    }
 }
