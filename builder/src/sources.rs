@@ -34,6 +34,11 @@ pub fn collect(folder: &Path, on_skip: &mut impl FnMut(Skipped)) -> Result<Draft
             }
             continue;
         }
+        let is_dangling = path.is_symlink() && matches!(path.try_exists(), Ok(false));
+        if is_dangling && path != folder && !is_yaml(path) {
+            on_skip(Skipped::new(&name, SkipReason::DanglingLink));
+            continue;
+        }
         let entry = entry.map_err(|error| cannot_walk(folder, error))?;
         if entry.file_type().is_dir() {
             continue;
@@ -114,6 +119,9 @@ pub enum SkipReason {
     /// A hidden file or folder.
     #[error("its name starts with a dot")]
     Hidden,
+    /// A link without a target, unless it is named like a YAML file.
+    #[error("it is a link to a file that does not exist")]
+    DanglingLink,
     /// A pipe, socket or device.
     #[error("it is not a regular file")]
     NotAFile,

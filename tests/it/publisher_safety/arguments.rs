@@ -55,3 +55,14 @@ fn a_withdrawal_through_links_changes_the_real_files() {
         verify(&scratch, "--public-key release.pub").ok();
     }
 }
+
+#[test]
+fn only_a_dangling_link_to_yaml_stops_the_index() {
+    let scratch = published();
+    symlink("nowhere", scratch.path("packages/l.txt")).unwrap();
+    run(&scratch, "repo index packages -o -")
+        .ok()
+        .says("skipped packages/l.txt: it is a link");
+    symlink("nowhere", scratch.path("packages/l.yaml")).unwrap();
+    run(&scratch, "repo index packages -o -").fails(4, "l.yaml");
+}
