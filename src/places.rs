@@ -112,6 +112,14 @@ fn folder_from(name: &str) -> Option<PathBuf> {
     variable(name).map(PathBuf::from)
 }
 
+/// Replaces a leading `~` by the home folder, unless the path exists as it is written.
+pub fn expand_home(path: PathBuf) -> PathBuf {
+    match (path.strip_prefix("~"), variable("HOME")) {
+        (Ok(rest), Some(home)) if !path.exists() => PathBuf::from(home).join(rest),
+        _ => path,
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

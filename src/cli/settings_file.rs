@@ -17,6 +17,7 @@ use serde::{Deserialize, Deserializer};
 
 use super::home;
 use crate::error::CommandError;
+use crate::places::expand_home;
 
 /// How a file of settings begins.
 pub const API_VERSION: &str = "kubepkg.dev/v1";
@@ -218,7 +219,7 @@ fn judge(
             if home::is_path(arg) && !value.contains("://") {
                 let mut path = folder.join(value);
                 if !path.exists() {
-                    path = folder.join(home::expand(value.into()));
+                    path = folder.join(expand_home(value.into()));
                 }
                 return Ok(path.into_os_string());
             }

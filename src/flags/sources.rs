@@ -9,6 +9,7 @@ use kubepkg_core::trust::{Given, Remembered};
 use super::trust::{TRUST, Trust};
 use crate::config::Config;
 use crate::error::CommandError;
+use crate::places::expand_home;
 use crate::printer::Printer;
 
 /// Where packages come from, and who is trusted for it.
@@ -137,7 +138,7 @@ pub fn repository_url(text: &str) -> Result<CanonicalUrl, CommandError> {
         }
         return Ok(url);
     }
-    let path = std::fs::canonicalize(text).map_err(|error| {
+    let path = std::fs::canonicalize(expand_home(text.into())).map_err(|error| {
         CommandError::io("there is no such repository", error)
             .at(text)
             .hint("give the URL of an index (https://…/index.yaml) or the path of an index file")

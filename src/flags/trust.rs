@@ -14,6 +14,7 @@ use kubepkg_core::trust::{Entry, Given, parse_file};
 use crate::config::unreadable_settings;
 use crate::error::CommandError;
 use crate::key_files::{read_key_file, read_public_key};
+use crate::places::expand_home;
 use crate::units::parse_duration;
 
 pub(super) const TRUST: &str = "Trust";
@@ -101,13 +102,13 @@ impl FromStr for KeyFor {
                 }
                 Ok(KeyFor {
                     repository: Some(url.parse().map_err(|e| format!("{e}"))?),
-                    file: file.into(),
+                    file: expand_home(file.into()),
                 })
             }
             _ if text.contains("://") => Err("a URL needs a key file: URL=FILE".to_owned()),
             _ => Ok(KeyFor {
                 repository: None,
-                file: text.into(),
+                file: expand_home(text.into()),
             }),
         }
     }

@@ -66,3 +66,15 @@ fn only_a_dangling_link_to_yaml_stops_the_index() {
     symlink("nowhere", scratch.path("packages/l.yaml")).unwrap();
     run(&scratch, "repo index packages -o -").fails(4, "l.yaml");
 }
+
+#[test]
+fn paths_of_keys_and_repositories_may_start_with_a_tilde() {
+    let scratch = published();
+    let home = scratch.work();
+    for key in ["~/release.pub", &format!("{URL}=~/release.pub")] {
+        let call = ["search", "--repo=~/index.yaml", "--public-key", key];
+        scratch
+            .run_with(&[("HOME", home.to_str().unwrap())], &call)
+            .ok();
+    }
+}
