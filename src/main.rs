@@ -61,7 +61,8 @@ fn run(arguments: &[OsString]) -> ExitCode {
             if let Some(store) = &store {
                 report.reword(|text| commands::store_folder::typeable(text, store));
             }
-            report.hint = report.hint.and_then(|hint| cli.hints.apply(&hint));
+            let hint = cli.hints.mirror_hint(&error).or(report.hint);
+            report.hint = hint.and_then(|hint| cli.hints.apply(&hint));
             printer.report(&report, json);
             ExitCode::from(report.exit)
         }

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use clap::{ArgMatches, Command};
+use kubepkg_core::trust::TrustError;
 
 /// Separates the suggestions of a hint.
 const SEPARATOR: &str = "; ";
@@ -20,6 +21,8 @@ pub struct HintFilter {
     missing_flags: BTreeSet<String>,
     /// How a hint names other commands: `bundle create`, `kubepkg plan`.
     other_commands: Vec<String>,
+    /// Whether the command was given `--mirror`.
+    uses_mirror: bool,
 }
 
 impl HintFilter {
@@ -32,6 +35,7 @@ impl HintFilter {
             for flag in flags(command) {
                 filter.missing_flags.remove(&flag);
             }
+            filter.uses_mirror |= matches.ids().any(|id| id == "mirror");
             level = matches
                 .subcommand()
                 .and_then(|(name, matches)| Some((command.find_subcommand(name)?, matches)));
@@ -55,6 +59,17 @@ impl HintFilter {
         let suggestions = hint.split(SEPARATOR);
         let usable: Vec<&str> = suggestions.filter(|text| self.is_usable(text)).collect();
         (!usable.is_empty()).then(|| usable.join(SEPARATOR))
+    }
+
+    /// Returns a better hint for a missing root if the index may have come from a mirror.
+    pub fn mirror_hint(&self, error: &anyhow::Error) -> Option<String> {
+        let refusal = error
+            .chain()
+            .find_map(|cause| cause.downcast_ref::<Box<TrustError>>())?;
+        let hint = "a mirror serves a root of trust only if its import verified that root; on the \
+                    mirror, run: kubepkg bundle import FILE --root-key root.pub --change-trust";
+        (self.uses_mirror && matches!(**refusal, TrustError::NoRoot { .. }))
+            .then(|| hint.to_owned())
     }
 
     fn is_usable(&self, suggestion: &str) -> bool {

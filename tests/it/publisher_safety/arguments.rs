@@ -78,3 +78,12 @@ fn paths_of_keys_and_repositories_may_start_with_a_tilde() {
             .ok();
     }
 }
+
+#[test]
+fn with_a_mirror_a_missing_root_suggests_an_import() {
+    let scratch = published();
+    verify(&scratch, "--root-key ann.pub").fails(3, "ask the publisher");
+    let mirror = Publisher::new();
+    let flags = format!("--root-key ann.pub --mirror {}", mirror.upstream.url("/"));
+    verify(&scratch, &flags).fails(3, "bundle import FILE --root-key");
+}
