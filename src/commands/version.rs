@@ -3,6 +3,7 @@
 use kubepkg_core::api::{GROUP, INDEX_API_VERSION, SUPPORTED_VERSIONS, VERSION};
 use kubepkg_core::bundle::head::FORMAT;
 use kubepkg_core::trust::RECORD_VERSION;
+use kubepkg_mirror::{bucket, store};
 use serde::Serialize;
 
 use crate::flags::{Format, Reporting};
@@ -33,6 +34,8 @@ struct Formats {
     index: ReadsAndWrites,
     package_source: ReadsAndWrites,
     trust_record: ReadsAndWrites,
+    store: ReadsAndWrites,
+    bucket_store: ReadsAndWrites,
 }
 
 #[derive(Debug, Serialize)]
@@ -66,6 +69,8 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
             index: ReadsAndWrites::api_versions(INDEX_API_VERSION.to_owned()),
             package_source: ReadsAndWrites::api_versions(format!("{GROUP}/{VERSION}")),
             trust_record: ReadsAndWrites::only(RECORD_VERSION.to_string()),
+            store: ReadsAndWrites::only(store::FORMAT_VERSION.to_string()),
+            bucket_store: ReadsAndWrites::only(bucket::FORMAT_VERSION.to_string()),
         },
         features: Vec::new(),
     };
@@ -77,8 +82,11 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
              bundle format {FORMAT}\n\
              index format {INDEX_API_VERSION} (reads {reads} of any group)\n\
              PackageSource format {GROUP}/{VERSION} (reads {reads} of any group)\n\
-             trust record format {RECORD_VERSION}",
-            version.version
+             trust record format {RECORD_VERSION}\n\
+             store format {} (in a bucket: {})",
+            version.version,
+            store::FORMAT_VERSION,
+            bucket::FORMAT_VERSION
         )),
     }
 }

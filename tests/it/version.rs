@@ -15,6 +15,8 @@ fn names_the_formats() {
         answer["formats"]["bundle"]["writes"],
         "kubepkg.dev/bundle/v1"
     );
+    assert_eq!(answer["formats"]["store"]["writes"], "1");
+    assert_eq!(answer["formats"]["bucketStore"]["reads"][0], "1");
     assert!(answer["features"].is_array());
     assert_eq!(run.stderr, "");
     let run = scratch.run(&["version"]).ok();

@@ -132,7 +132,7 @@ use self::written::Limits;
 use crate::store::{decode_sealed, encode_sealed};
 
 /// The version of the layout this code reads and writes.
-const VERSION: u32 = 1;
+pub const FORMAT_VERSION: u32 = 1;
 
 /// How old names may be that a request is answered from.
 const FRESH: Duration = Duration::from_secs(1);
@@ -206,7 +206,7 @@ impl BucketStore {
             }
             let mark = Mark {
                 format: FORMAT.to_owned(),
-                version: VERSION,
+                version: FORMAT_VERSION,
             };
             let bytes = encode_sealed(std::path::Path::new(keys::MARK), &mark)?;
             // who was faster wrote the same
@@ -244,9 +244,9 @@ impl BucketStore {
         if mark.format != FORMAT {
             return Err(unusable(bucket, "its marker is not that of a store"));
         }
-        if mark.version > VERSION {
+        if mark.version > FORMAT_VERSION {
             let why = format!(
-                "a newer kubepkg made it (store version {}, this one knows {VERSION}); use that \
+                "a newer kubepkg made it (store version {}, this one knows {FORMAT_VERSION}); use that \
                  one",
                 mark.version
             );

@@ -79,7 +79,7 @@ use intake::Intake;
 pub use intake::Staged;
 pub use lease::Lease;
 pub use look::Looked;
-pub use open::OpenMode;
+pub use open::{FORMAT_VERSION, OpenMode};
 use open::{Opened, Writable};
 pub use records::RecordsBack;
 pub use scrub::Scrubbed;

@@ -24,7 +24,7 @@ use super::work::{self, Work};
 use crate::told::told;
 
 /// The version of the layout this code reads and writes.
-const VERSION: u32 = 1;
+pub const FORMAT_VERSION: u32 = 1;
 
 /// What the marker calls itself.
 const FORMAT: &str = "kubepkg store";
@@ -246,9 +246,9 @@ fn has_marker(layout: &Layout) -> Result<bool, StoreError> {
     if marker.format != FORMAT {
         return Err(unusable(layout.root(), "its marker is not that of a store"));
     }
-    if marker.version > VERSION {
+    if marker.version > FORMAT_VERSION {
         let why = format!(
-            "a newer kubepkg made it (store version {}, this one knows {VERSION}); use that one",
+            "a newer kubepkg made it (store version {}, this one knows {FORMAT_VERSION}); use that one",
             marker.version
         );
         return Err(unusable(layout.root(), why));
@@ -261,7 +261,7 @@ fn has_marker(layout: &Layout) -> Result<bool, StoreError> {
 fn write_marker(layout: &Layout, work: &Arc<Work>, syncer: &Syncer) -> Result<(), StoreError> {
     let marker = Marker {
         format: FORMAT.to_owned(),
-        version: VERSION,
+        version: FORMAT_VERSION,
     };
     let path = layout.marker();
     let mut bytes = serde_json::to_vec(&marker)
