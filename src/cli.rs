@@ -24,26 +24,26 @@ use crate::commands;
 use crate::commands::mirror_user::MirrorUserVerb;
 use crate::flags::{Format, Logging};
 
-/// Package management for Kubernetes that works behind an air gap.
+/// Manage Kubernetes packages behind an air gap.
 ///
-/// A signed index names packages. `bundle create` carries chosen packages with everything
-/// they need in one file, `bundle import` checks that file with keys held on the far side and
-/// fills a mirror, `mirror serve` gives nodes and Helm what they ask for.
+/// A signed index lists packages. `bundle create` puts packages and all they need into one file. At
+/// the disconnected site, `bundle import` verifies that file with local keys and fills a store, and
+/// `mirror serve` serves the store to nodes and Helm.
 #[derive(Debug, Parser)]
 #[command(
     name = "kubepkg",
     version,
     propagate_version = false,
-    after_help = "Every flag can be set as KUBEPKG_<FLAG>, e.g. KUBEPKG_STORE=/srv/mirror \
-                  (lists by comma), except flags that weaken a check or overwrite. A flag on the \
-                  command line comes before its variable; one that names keys comes before all \
-                  variables that do. `trust root` heeds none: what a root says is seen in its \
-                  command.\n\n\
+    after_help = "Set a flag in the environment as KUBEPKG_<FLAG>, for example \
+                  KUBEPKG_STORE=/srv/mirror; separate list items with commas. Flags that weaken \
+                  a check or overwrite files have no variable. A flag overrides its variable, and \
+                  a key flag overrides all key variables. `trust root` takes the content of a \
+                  root from flags only.\n\n\
                   Example:\n  kubepkg bundle create web -o site.tar --repo \
                   https://packages.example.com/index.yaml --public-key release.pub"
 )]
 pub struct Cli {
-    /// How much is said, and how.
+    /// Logging flags.
     #[command(flatten)]
     pub logging: Logging,
     /// What to do.
@@ -57,19 +57,19 @@ pub struct Cli {
 /// The verbs, grouped by what they work on.
 #[derive(Debug, Subcommand)]
 pub enum Verb {
-    /// One file that carries packages over an air gap
+    /// Create, verify and import bundles, which carry packages over an air gap
     #[command(subcommand)]
     Bundle(BundleVerb),
-    /// The registry of a disconnected site
+    /// Run and maintain the registry of a disconnected site
     #[command(subcommand)]
     Mirror(MirrorVerb),
-    /// Settings that make nodes pull from a mirror
+    /// Write settings that make nodes pull from a mirror
     #[command(subcommand)]
     NodeConfig(NodeConfigVerb),
-    /// Repositories of packages: keys and signed indexes
+    /// Publish, inspect and configure package repositories
     #[command(subcommand)]
     Repo(RepoVerb),
-    /// Who is trusted: roots of trust, signatures, what was accepted
+    /// Manage roots of trust, signatures and trust records
     #[command(subcommand)]
     Trust(TrustVerb),
     /// Find the container images that charts and manifests run
@@ -89,13 +89,13 @@ pub enum Verb {
 pub enum BundleVerb {
     /// Put packages and everything they need into one file
     Create(Box<commands::bundle_create::Arguments>),
-    /// Show what a bundle says it holds, without judging it
+    /// List the content of a bundle without verifying it
     Inspect(commands::bundle_inspect::Arguments),
-    /// Check a bundle to its last byte, changing nothing
+    /// Verify the signatures and all content of a bundle
     Verify(commands::bundle_verify::Arguments),
-    /// Check a bundle and fill a mirror's store from it
+    /// Verify a bundle and import it into a mirror's store
     Import(Box<commands::bundle_import::Arguments>),
-    /// Sign a bundle, for what no package vouches for and for sites that ask for it
+    /// Sign a bundle, including content that belongs to no package
     Sign(commands::bundle_sign::Arguments),
 }
 
@@ -104,27 +104,27 @@ pub enum BundleVerb {
 pub enum MirrorVerb {
     /// Serve a store as an OCI registry and chart repository
     Serve(Box<commands::mirror_serve::Arguments>),
-    /// List the repositories in a store and what they weigh
+    /// List the repositories in a store with their sizes
     List(commands::mirror_list::Arguments),
-    /// Show what an image in a store is made of, or the whole store
+    /// Show the details of an image, or totals for the store
     Stat(commands::mirror_stat::Arguments),
-    /// Bring an image into another repository of the same store
+    /// Copy an image within a store, or a store into a bucket
     Copy(commands::mirror_copy::Arguments),
-    /// Give an image in a store another tag
+    /// Add a tag to an image in a store
     Tag(commands::mirror_tag::Arguments),
-    /// Take a tag or an image out of a store
+    /// Remove a tag or an image from a store
     Rm(commands::mirror_rm::Arguments),
-    /// Take away what only old imports brought
+    /// Remove content that only old imports need
     Prune(commands::mirror_prune::Arguments),
-    /// Check a store to its last byte, and mend what can be mended
+    /// Check a store for damage, and optionally repair it
     Check(commands::mirror_check::Arguments),
-    /// Free what nothing in a store needs any more
+    /// Delete unreferenced content to free space
     Gc(commands::mirror_gc::Arguments),
-    /// List what clients asked for and did not get
+    /// List the missing images that clients requested
     Wanted(commands::mirror_wanted::Arguments),
-    /// Copy a store while it is served
+    /// Back up a store, even while it is served
     Backup(commands::mirror_backup::Arguments),
-    /// Who may log in to a mirror
+    /// Manage the users of a mirror
     #[command(subcommand)]
     User(MirrorUserVerb),
 }
@@ -145,31 +145,31 @@ pub enum RepoVerb {
     Keygen(commands::repo_keygen::Arguments),
     /// Make a signed index of the package files in a folder
     Index(commands::repo_index::Arguments),
-    /// Say of a published version that it is not to be used any more
+    /// Mark a published version as withdrawn
     Withdraw(commands::repo_withdraw::Arguments),
-    /// Show what an index offers, who signed it, until when
+    /// Show the packages, signers and expiry of an index
     Show(commands::repo_show::Show),
     /// Check that an index would be accepted
     Verify(commands::repo_show::Verify),
-    /// Make a repository known to this command
+    /// Add a package repository to your configuration
     Add(commands::repo_config::Add),
-    /// Show the repositories this command knows
+    /// List the configured package repositories
     List(commands::repo_config::List),
-    /// Forget a repository
+    /// Remove a package repository from your configuration
     Remove(commands::repo_config::Remove),
 }
 
 /// Verbs on trust.
 #[derive(Debug, Subcommand)]
 pub enum TrustVerb {
-    /// Make versions of a root of trust
+    /// Create or update a root of trust
     #[command(subcommand)]
     Root(TrustRootVerb),
     /// Sign a root, an index, or versions of packages
     Sign(commands::trust_sign::Arguments),
-    /// Show who may sign what, and what was accepted
+    /// Show a root of trust, a trust file or the trust records
     Show(commands::trust_show::Arguments),
-    /// Drop what was accepted under a trust entry
+    /// Reset the trust record of a package repository
     Reset(commands::trust_reset::Arguments),
 }
 

@@ -22,11 +22,11 @@ pub use messages::{MAX_LEAD, WrittenIndex, later_than};
 /// Keys that sign what a verb writes.
 #[derive(Clone, Debug, Default, Args)]
 pub struct SignKeys {
-    /// Private key to sign with (repeatable: several keys give a list of signatures); its
-    /// passphrase is asked for, or read from the file KUBEPKG_KEY_PASSPHRASE_FILE names
+    /// Sign with this private key (repeatable). A passphrase is read from the terminal, or from the
+    /// file named in KUBEPKG_KEY_PASSPHRASE_FILE
     #[arg(long, value_name = "FILE")]
     pub sign_key: Vec<PathBuf>,
-    /// Variable that holds a private key (its PEM text) to sign with (repeatable)
+    /// Sign with the PEM private key in this environment variable (repeatable)
     #[arg(long, value_name = "VARIABLE")]
     pub sign_key_env: Vec<String>,
 }

@@ -92,10 +92,10 @@ pub struct Arguments {
     /// Where packages come from.
     #[command(flatten)]
     pub sources: Sources,
-    /// How to reach others.
+    /// Network flags.
     #[command(flatten)]
     pub network: Network,
-    /// How hard to work.
+    /// Concurrency limits.
     #[command(flatten)]
     pub jobs: Jobs,
     /// Overwriting.

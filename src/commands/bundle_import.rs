@@ -68,7 +68,7 @@ pub struct Arguments {
     /// When expiry is judged.
     #[command(flatten)]
     pub as_of: AsOf,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

@@ -23,7 +23,7 @@ pub struct Arguments {
     /// The bundle; - for stdin
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

@@ -64,10 +64,10 @@ pub struct Arguments {
     /// HOST/PATH; indexes and classic charts too if it is a kubepkg mirror
     #[arg(long, value_name = "URL")]
     pub mirror: Option<String>,
-    /// How to reach others.
+    /// Network flags.
     #[command(flatten)]
     pub network: Network,
-    /// How hard to work.
+    /// Concurrency limits.
     #[command(flatten)]
     pub jobs: Jobs,
 }

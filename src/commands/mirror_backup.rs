@@ -35,13 +35,13 @@ pub struct Arguments {
     /// The folder of the copy: empty, new, or an earlier backup of the same store
     #[arg(value_name = "DESTINATION")]
     pub destination: PathBuf,
-    /// The mirror's store on this host
+    /// Use the store in this folder
     #[arg(long, value_name = "DIR")]
     pub store: PathBuf,
     /// Copy with this many threads [default: one for each core]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=16))]
     pub jobs: Option<u16>,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

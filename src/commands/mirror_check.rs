@@ -35,7 +35,7 @@ use crate::units::{count, parse_size, size, span};
                        --limit-rate 50MiB"
 )]
 pub struct Arguments {
-    /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
+    /// Use the store in this folder or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
     /// Quarantine damaged content and rebuild damaged metadata
@@ -47,7 +47,7 @@ pub struct Arguments {
     /// Read at most this much per second, e.g. 50MiB
     #[arg(long, value_name = "BYTES", value_parser = parse_size)]
     pub limit_rate: Option<u64>,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

@@ -45,13 +45,13 @@ pub struct Arguments {
     /// `<host>/<path>` or `<host>/<path>:<tag>`
     #[arg(value_name = "DESTINATION", value_parser = mirror_reference::parse_place, required_unless_present = "from")]
     pub destination: Option<Place>,
-    /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
+    /// Use the store in this folder or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET", required_unless_present = "from")]
     pub store: Option<PathBuf>,
     /// Copy the whole store in this folder
     #[arg(long, value_name = "DIR", requires = "to", conflicts_with_all = ["source", "store", "force"])]
     pub from: Option<PathBuf>,
-    /// Where --from goes: s3://BUCKET or s3://BUCKET/PREFIX
+    /// Copy the store of --from into s3://BUCKET or s3://BUCKET/PREFIX
     #[arg(long, value_name = "s3://BUCKET", requires = "from")]
     pub to: Option<PathBuf>,
     /// Move a tag that is there.

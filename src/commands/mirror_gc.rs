@@ -33,7 +33,7 @@ use crate::units::{count, parse_duration_or_zero, size, span};
                        Example:\n  kubepkg mirror gc --store /srv/mirror"
 )]
 pub struct Arguments {
-    /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
+    /// Use the store in this folder or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
     /// Show what would be deleted, and change nothing
@@ -46,7 +46,7 @@ pub struct Arguments {
     /// running server, else 1h]
     #[arg(long, value_name = "TIME", value_parser = parse_duration_or_zero)]
     pub grace: Option<Duration>,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

@@ -35,7 +35,7 @@ pub struct Arguments {
     /// Read the store in this folder or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

@@ -38,7 +38,7 @@ use crate::units::{count, local_time, size};
                        kubepkg mirror prune --store /srv/mirror --package web@1.0.0 --yes"
 )]
 pub struct Arguments {
-    /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
+    /// Use the store in this folder or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
     /// Keep what the newest N imports name
@@ -53,7 +53,7 @@ pub struct Arguments {
     /// Confirm the removal
     #[arg(short = 'y', long)]
     pub yes: bool,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

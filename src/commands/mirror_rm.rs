@@ -28,7 +28,7 @@ pub struct Arguments {
     /// `<host>/<path>:<tag>` or `<host>/<path>@<digest>`
     #[arg(value_name = "REFERENCE", value_parser = mirror_reference::parse)]
     pub reference: Reference,
-    /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
+    /// Use the store in this folder or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
     /// Show what would be removed, and change nothing

@@ -30,10 +30,10 @@ pub struct Arguments {
     /// not given
     #[arg(value_name = "REFERENCE", value_parser = mirror_reference::parse)]
     pub reference: Option<Reference>,
-    /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
+    /// Use the store in this folder or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

@@ -31,7 +31,7 @@ pub struct Arguments {
     /// The new tag
     #[arg(value_name = "NEWTAG")]
     pub new: Tag,
-    /// The mirror's store: a folder on this host, or s3://BUCKET/PREFIX
+    /// Use the store in this folder or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: PathBuf,
     /// Move a tag that is there.

@@ -112,7 +112,7 @@ pub struct May {
     /// Assume that the mirror runs with --anonymous-push
     #[arg(long)]
     pub anonymous_push: bool,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }
@@ -144,13 +144,13 @@ impl Where {
 /// Verbs on the users of a mirror.
 #[derive(Debug, clap::Subcommand)]
 pub enum MirrorUserVerb {
-    /// Add a user, or give one another password
+    /// Add a user, or change a user's password
     Add(Add),
-    /// Take a user away
+    /// Remove a user from a mirror
     Rm(Remove),
     /// List the users of a mirror
     List(List),
-    /// Say what a user may do with a repository, and by which rule
+    /// Show a user's permissions for a repository, and the rule that applies
     May(May),
 }
 

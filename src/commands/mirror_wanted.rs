@@ -27,13 +27,13 @@ use crate::units::{count, local_time};
                        /srv/mirror --references"
 )]
 pub struct Arguments {
-    /// The mirror's store on this host
+    /// Use the store in this folder
     #[arg(long, value_name = "DIR")]
     pub store: PathBuf,
     /// Print only the references, one per line
     #[arg(long, conflicts_with = "output")]
     pub references: bool,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

@@ -74,13 +74,13 @@ pub struct Arguments {
     /// repository by its upstream URL
     #[arg(long, value_name = "URL")]
     pub mirror: Option<String>,
-    /// How to reach others.
+    /// Network flags.
     #[command(flatten)]
     pub network: Network,
-    /// How hard to work.
+    /// Concurrency limits.
     #[command(flatten)]
     pub jobs: Jobs,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
     /// Overwriting.

@@ -23,7 +23,7 @@ pub struct Arguments {
     /// The folder whose files are the package tree
     #[arg(value_name = "DIR")]
     pub folder: PathBuf,
-    /// Where it goes: registry, path and tag
+    /// The destination: registry, path and tag
     #[arg(value_name = "REF")]
     pub reference: String,
     /// Record where the files come from, e.g. the URL of a git repository
@@ -32,7 +32,7 @@ pub struct Arguments {
     /// Record the revision of the source, e.g. main@sha1:1f2e3d
     #[arg(long, value_name = "TEXT", value_parser = annotation)]
     pub revision: Option<String>,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
     /// How to reach the registry.

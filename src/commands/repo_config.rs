@@ -26,13 +26,13 @@ use crate::units::count;
         --root-key ann.pub --root-key bob.pub --root-threshold 2"
 )]
 pub struct Add {
-    /// What it is called here: lower case letters, digits, -
+    /// A name for the repository: lowercase letters, digits and hyphens
     #[arg(value_name = "NAME")]
     pub name: String,
-    /// Its index, URL or file
+    /// The URL or file of its index
     #[arg(value_name = "URL")]
     pub url: String,
-    /// Which repository provides a package that several carry: the highest number
+    /// Set the priority; if several repositories have a package, the highest number wins
     #[arg(
         long,
         value_name = "N",
@@ -52,7 +52,7 @@ pub struct Add {
 #[derive(Debug, clap::Args)]
 #[command(after_help = "Example:\n  kubepkg repo list")]
 pub struct List {
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }
@@ -68,7 +68,7 @@ pub struct List {
         kubepkg repo remove main"
 )]
 pub struct Remove {
-    /// What it is called
+    /// The name of the repository
     #[arg(value_name = "NAME")]
     pub name: String,
 }

@@ -59,21 +59,20 @@ pub struct Arguments {
     /// Folder with package files
     #[arg(value_name = "DIR")]
     pub folder: PathBuf,
-    /// The index to write; - for stdout, unsigned
+    /// Write the index to this file; - for stdout, unsigned
     #[arg(short, long, value_name = "FILE", default_value = "index.yaml")]
     pub output: PathBuf,
     /// Who signs.
     #[command(flatten)]
     pub sign: SignKeys,
-    /// Published index to continue, URL or file: its versions are kept; one that is not there
-    /// yet is no error
+    /// Keep the versions of this published index; start a new index if it does not exist yet
     #[arg(long, value_name = "URL|FILE")]
     pub merge: Option<String>,
     /// Move charts and trees of published versions from one registry path to another
     /// (repeatable); each chart must be there with its published digest
     #[arg(long, value_name = "oci://OLD=oci://NEW", requires = "merge")]
     pub relocate: Vec<Relocation>,
-    /// Fetch charts that name a digest too, and compare
+    /// Also fetch charts that are already pinned, and verify their digests
     #[arg(long)]
     pub verify: bool,
     /// Who must have signed the index that is continued.
@@ -82,20 +81,20 @@ pub struct Arguments {
     /// Replace the keys that earlier runs trusted for the published index
     #[arg(help_heading = "Trust", long)]
     pub change_trust: bool,
-    /// How long the index is valid, e.g. 90d or 12h; needed under a root of trust
+    /// Let the index expire after this long, e.g. 90d or 12h; required under a root of trust
     #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     pub expires: Option<Duration>,
-    /// URL the index will be served at; clients refuse it under any other URL
+    /// Record the URL that will serve the index; clients refuse it under any other URL
     #[arg(long, value_name = "URL")]
     pub url: Option<String>,
     /// Fetch through this mirror: images and OCI charts from any registry that holds them under
     /// HOST/PATH; indexes and classic charts too if it is a kubepkg mirror
     #[arg(long, value_name = "URL")]
     pub mirror: Option<String>,
-    /// How to reach others.
+    /// Network flags.
     #[command(flatten)]
     pub network: Network,
-    /// How hard to work.
+    /// Concurrency limits.
     #[command(flatten)]
     pub jobs: Jobs,
     /// Overwriting.

@@ -23,10 +23,10 @@ use crate::printer::Printer;
                        Example:\n  kubepkg repo keygen release --encrypt"
 )]
 pub struct Arguments {
-    /// Path and name of both files, without their endings
+    /// The path of both files, without the extension
     #[arg(value_name = "PREFIX")]
     pub prefix: PathBuf,
-    /// Put the private key under a passphrase
+    /// Encrypt the private key with a passphrase
     #[arg(long)]
     pub encrypt: bool,
 }

@@ -49,7 +49,7 @@ Example:
 pub struct Show {
     #[command(flatten)]
     of: Of,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }
@@ -63,7 +63,7 @@ pub struct Show {
 pub struct Verify {
     #[command(flatten)]
     of: Of,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }
@@ -71,7 +71,7 @@ pub struct Verify {
 /// One repository, and who is trusted for it.
 #[derive(Debug, clap::Args)]
 struct Of {
-    /// Its index: URL, file, or name of a repository of `repo add`
+    /// The URL or file of the index, or a name from `repo add`
     #[arg(value_name = "URL|FILE|NAME")]
     repository: String,
     /// Whom to trust.
@@ -84,10 +84,10 @@ struct Of {
     /// repository by its upstream URL
     #[arg(long, value_name = "URL")]
     mirror: Option<String>,
-    /// How to reach others.
+    /// Network flags.
     #[command(flatten)]
     reach: Network,
-    /// How hard to work.
+    /// Concurrency limits.
     #[command(flatten)]
     jobs: Jobs,
 }

@@ -38,22 +38,22 @@ pub struct Arguments {
     /// The version
     #[arg(value_name = "PACKAGE@VERSION")]
     pub version: Exact,
-    /// Only this build of it; all of them when not given
+    /// Withdraw only this build [default: all builds]
     #[arg(long, value_name = "N")]
     pub build: Option<u32>,
-    /// Why, in words for those who use it
+    /// Show this reason to users of the version
     #[arg(long, value_name = "TEXT", required_unless_present = "lift")]
     pub reason: Option<String>,
-    /// The version to use instead
+    /// Recommend this version instead
     #[arg(long, value_name = "VERSION", conflicts_with = "lift")]
     pub replacement: Option<String>,
-    /// Take the withdrawal back
+    /// Undo the withdrawal
     #[arg(long, conflicts_with = "reason")]
     pub lift: bool,
-    /// The published index, a file
+    /// Change this index file
     #[arg(long, value_name = "FILE", default_value = "index.yaml")]
     pub index: PathBuf,
-    /// How long the index is valid from now on; its expiry stays when not given
+    /// Let the index expire this long from now [default: keep its expiry]
     #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     pub expires: Option<Duration>,
     /// Who signs.

@@ -30,8 +30,7 @@ pub struct Arguments {
     /// Id of the entry, as `kubepkg trust show` lists it
     #[arg(value_name = "ENTRY")]
     pub entry: String,
-    /// The mirror's store, a folder on this host or s3://BUCKET/PREFIX; your own trust records when
-    /// not given
+    /// Reset a record in this store: a folder or s3://BUCKET/PREFIX [default: your own records]
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: Option<PathBuf>,
 }

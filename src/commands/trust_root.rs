@@ -42,10 +42,10 @@ pub struct New {
     /// Who decides what.
     #[command(flatten)]
     pub roles: Roles,
-    /// How long the root is good; then a next version is needed
+    /// Let the root expire this long from now
     #[arg(long, value_name = "DURATION", value_parser = parse_duration, default_value = DEFAULT_EXPIRES)]
     pub expires: Duration,
-    /// The file to write
+    /// Write the root to this file
     #[arg(short, long, value_name = "FILE", default_value = CURRENT)]
     pub output: PathBuf,
     /// Overwriting.
@@ -77,16 +77,16 @@ pub struct Next {
     /// Who decides what.
     #[command(flatten)]
     pub roles: Roles,
-    /// Take a delegation back (repeatable)
+    /// Remove this delegation (repeatable)
     #[arg(long, value_name = "NAME")]
     pub undelegate: Vec<String>,
-    /// Want no approvals any more
+    /// Stop requiring approvals
     #[arg(long, conflicts_with_all = ["approvals_key", "approvals_threshold"])]
     pub no_approvals: bool,
-    /// How long the root is good from now on
+    /// Let the root expire this long from now
     #[arg(long, value_name = "DURATION", value_parser = parse_duration, default_value = DEFAULT_EXPIRES)]
     pub expires: Duration,
-    /// The file to write [default: root.yaml beside CURRENT]
+    /// Write the root to this file [default: root.yaml beside CURRENT]
     #[arg(short, long, value_name = "FILE")]
     pub output: Option<PathBuf>,
     /// Overwriting.

@@ -36,10 +36,10 @@ pub struct Arguments {
     /// A root or a trust file
     #[arg(value_name = "FILE", conflicts_with = "store")]
     pub file: Option<PathBuf>,
-    /// A mirror's store: a folder on this host, or s3://BUCKET/PREFIX
+    /// Show the records of this store: a folder or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: Option<PathBuf>,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

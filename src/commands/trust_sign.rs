@@ -38,14 +38,14 @@ use crate::units::{count, local_time};
         kubepkg trust sign packages/cdi.yaml --key team.key"
 )]
 pub struct Arguments {
-    /// What to sign
+    /// The root, index or package file to sign
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// Private key to sign with (repeatable); its passphrase is asked for, or read from the
-    /// file KUBEPKG_KEY_PASSPHRASE_FILE names
+    /// Sign with this private key (repeatable). A passphrase is read from the terminal, or from the
+    /// file named in KUBEPKG_KEY_PASSPHRASE_FILE
     #[arg(long, value_name = "FILE")]
     pub key: Vec<PathBuf>,
-    /// Variable that holds a private key (its PEM text) to sign with (repeatable)
+    /// Sign with the PEM private key in this environment variable (repeatable)
     #[arg(long, value_name = "VARIABLE")]
     pub key_env: Vec<String>,
     /// Approve the PackageSources in FILE, instead of signing them for a delegation

@@ -1,4 +1,4 @@
-//! Groups of flags that mean the same in every verb that has them.
+//! Flags for connections to registries and other servers.
 
 use std::path::PathBuf;
 
@@ -10,7 +10,7 @@ use crate::error::CommandError;
 
 const NETWORK: &str = "Network";
 
-/// How registries and servers are reached.
+/// Connection and credential settings.
 #[derive(Clone, Debug, Args)]
 pub struct Network {
     /// Use plain HTTP for this host[:port]; loopback addresses need no flag (repeatable)
@@ -36,7 +36,7 @@ pub struct Network {
 }
 
 impl Network {
-    /// A client that reaches others this way, through `mirror` where one is given.
+    /// Builds a client with these settings, which uses `mirror` if one is given.
     pub fn client(&self, mirror: Option<&str>, jobs: &Jobs) -> anyhow::Result<Client> {
         let mirror = mirror
             .map(|text| text.parse::<CanonicalUrl>())
@@ -68,7 +68,7 @@ impl Network {
     }
 }
 
-/// How hard to work.
+/// Concurrency limits.
 #[derive(Clone, Copy, Debug, Args)]
 pub struct Jobs {
     /// Run this many transfers at the same time

@@ -4,7 +4,7 @@ use clap::{Args, ValueEnum};
 
 const LOGGING: &str = "Logging";
 
-/// How much is said, and how.
+/// Controls what is written to stderr.
 #[derive(Clone, Debug, Default, Args)]
 pub struct Logging {
     /// Print only warnings and errors
@@ -13,7 +13,7 @@ pub struct Logging {
     /// Print more details (repeatable)
     #[arg(help_heading = LOGGING, short, long, global = true, action = clap::ArgAction::Count)]
     pub verbose: u8,
-    /// Form of log lines on stderr
+    /// Write log lines to stderr in this format
     #[arg(help_heading = LOGGING, long, global = true, value_name = "FORM", default_value = "text")]
     pub log_format: LogFormat,
     /// Show no progress
@@ -24,7 +24,7 @@ pub struct Logging {
     pub color: ColorChoice,
 }
 
-/// Form of log lines.
+/// Log formats.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum LogFormat {
     /// For people.
@@ -46,25 +46,25 @@ pub enum ColorChoice {
     Never,
 }
 
-/// Form of the answer.
+/// Selects the output format.
 #[derive(Clone, Debug, Args)]
 pub struct Reporting {
-    /// Form of the answer on stdout; with json, errors are JSON on stderr too (kind, message,
+    /// Print the result in this format; with json, errors on stderr are JSON too (kind, message,
     /// where, causes, hint, retry)
     #[arg(short, long, value_name = "FORM", default_value = "table")]
     pub output: Format,
 }
 
-/// Forms an answer can have.
+/// Output formats.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
     /// For people.
     Table,
-    /// For programs; only ever added to.
+    /// For programs; later releases only add members.
     Json,
 }
 
-/// Flags that only some verbs know, with one meaning everywhere.
+/// Allows overwriting.
 #[derive(Debug, Args)]
 pub struct Force {
     /// Replace an output that exists

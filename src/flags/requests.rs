@@ -4,7 +4,7 @@ use kubepkg_core::resolve::Request;
 
 use crate::error::CommandError;
 
-/// A package that is asked for. An empty constraint is a variable that was empty, not a wish.
+/// Parses a request. Refuses an empty constraint, which usually comes from an unset variable.
 pub fn package_request(text: &str) -> anyhow::Result<Request> {
     if text.ends_with('@') {
         return Err(

@@ -1,4 +1,4 @@
-//! Repositories a verb takes packages from: flags first, then the configuration.
+//! Selects package repositories: those of `--repo`, or else the configured ones.
 
 use std::collections::BTreeMap;
 
@@ -15,8 +15,8 @@ use crate::printer::Printer;
 /// Where packages come from, and who is trusted for it.
 #[derive(Clone, Debug, Default, Args)]
 pub struct Sources {
-    /// Index of a repository: URL, file, or name of a repository of `repo add` (repeatable:
-    /// earlier ones come first) [default: all of `repo list`]
+    /// Use this package repository: the URL or file of its index, or a name from `repo add`
+    /// (repeatable; earlier ones have priority) [default: all of `repo list`]
     #[arg(long, value_name = "URL|FILE|NAME")]
     pub repo: Vec<String>,
     /// Whom to trust.
@@ -42,8 +42,7 @@ impl Sources {
     /// The repositories to use.
     ///
     /// # Errors
-    /// None is given and none is configured; nothing says whom to trust. Who is trusted for a
-    /// repository that was used before is remembered.
+    /// No repository is given or configured, or no keys are given, configured or recorded.
     pub fn chosen(
         &self,
         remembered: &Remembered,
@@ -123,8 +122,7 @@ pub fn without_secrets(text: &str) -> String {
     }
 }
 
-/// The canonical URL of a repository given as URL or as the path of its index file (or of the
-/// folder that index.yaml lies in).
+/// Returns the canonical URL for an index URL, an index file, or a folder with `index.yaml`.
 pub fn repository_url(text: &str) -> Result<CanonicalUrl, CommandError> {
     let wrong = |error: kubepkg_core::location::UrlError| CommandError::usage(error.to_string());
     if text.contains("://") {

@@ -1,4 +1,4 @@
-//! Who is trusted for a repository, as flags say it: the one place that reads them.
+//! Flags that define the trust policy.
 
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
@@ -25,25 +25,25 @@ const MAX_TRUST_FILE: u64 = 1024 * 1024;
 /// Who is trusted for a repository.
 #[derive(Clone, Debug, Default, Args)]
 pub struct Trust {
-    /// Public key file that must have signed the index; with several repositories give
-    /// URL=FILE (repeatable: any one of a repository's keys is enough)
+    /// Require an index signed by this key; with several repositories, give URL=FILE (repeatable:
+    /// any one of a repository's keys is enough)
     #[arg(help_heading = TRUST, long, value_name = "FILE|URL=FILE")]
     pub public_key: Vec<KeyFor>,
-    /// Public key file that must have signed version 1 of the repository's root of trust; the
-    /// root says who signs the index (repeatable; with several repositories give URL=FILE)
+    /// Require a root of trust whose version 1 is signed by this key; the root names the index keys
+    /// (repeatable; with several repositories, give URL=FILE)
     #[arg(help_heading = TRUST, long, value_name = "FILE|URL=FILE")]
     pub root_key: Vec<KeyFor>,
-    /// How many of the root keys must have signed; 1 when not given
+    /// Require signatures from this many root keys [default: 1]
     #[arg(help_heading = TRUST, long, value_name = "N", requires = "root_key",
           value_parser = clap::value_parser!(u32).range(1..))]
     pub root_threshold: Option<u32>,
-    /// Trust file: for each repository its keys and what else is asked of it
+    /// Read the keys and rules for each repository from this trust file
     #[arg(help_heading = TRUST, long = "trust", value_name = "FILE")]
     pub trust_file: Option<PathBuf>,
-    /// Refuse an index that is older than this, e.g. 30d, whatever it says of its expiry
+    /// Refuse an index older than this, e.g. 30d, even if it has not expired
     #[arg(help_heading = TRUST, long, value_name = "DURATION", value_parser = parse_duration)]
     pub max_age: Option<Duration>,
-    /// Take an index that nobody signed, for repositories without a public key
+    /// Accept an unsigned index from repositories for which no key is given
     #[arg(help_heading = TRUST, long)]
     pub allow_unsigned: bool,
 }
@@ -51,8 +51,8 @@ pub struct Trust {
 /// Who may have signed a bundle itself.
 #[derive(Clone, Debug, Default, Args)]
 pub struct BundleKeys {
-    /// Public key file of who signed the bundle itself (`bundle sign`) and so vouches for what
-    /// belongs to no package (repeatable: any one of them is enough)
+    /// Require a bundle signed by this key (`bundle sign`), and accept its content that belongs to
+    /// no package (repeatable: any one key is enough)
     #[arg(help_heading = TRUST, long, value_name = "FILE")]
     pub bundle_key: Vec<PathBuf>,
 }
@@ -70,13 +70,12 @@ impl BundleKeys {
 /// The time expiry is judged by.
 #[derive(Clone, Copy, Debug, Default, Args)]
 pub struct AsOf {
-    /// Judge expiry as of this time (RFC 3339), for audits: it is printed, and what was
-    /// accepted before stays as it is
+    /// Check expiry as of this time (RFC 3339), for audits; trust records do not change
     #[arg(help_heading = TRUST, long, value_name = "TIME")]
     pub as_of: Option<Time>,
 }
 
-/// A key file, and the repository it speaks for where that is said.
+/// A key file and, optionally, the repository it is for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct KeyFor {
     /// The repository's index; `None`: the only repository there is.
@@ -176,7 +175,7 @@ fn read_keys(of: &[KeyFor]) -> Result<Keys, CommandError> {
     Ok(keys)
 }
 
-/// Reads a trust file; keys named in it as files lie beside it.
+/// Reads a trust file. Key paths in it are relative to its folder.
 pub fn read_trust_file(file: &Path) -> Result<Vec<Entry>, CommandError> {
     let text = text::read_file(file, MAX_TRUST_FILE)
         .map_err(|error| unreadable_settings("cannot read the trust file", file, error))?;
@@ -186,7 +185,7 @@ pub fn read_trust_file(file: &Path) -> Result<Vec<Entry>, CommandError> {
         .map_err(|error| CommandError::of(&error).into_usage().under(file.display()))
 }
 
-/// Why a key file does not read, in one line.
+/// The cause of a read error, in one line.
 fn why(error: &CommandError) -> String {
     match std::error::Error::source(error) {
         Some(source) => source.to_string(),

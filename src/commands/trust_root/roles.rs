@@ -14,33 +14,33 @@ const ROLES: &str = "Roles";
 /// Keys and thresholds of roles and delegations.
 #[derive(Debug, clap::Args)]
 pub struct Roles {
-    /// Public key of somebody who signs roots (repeatable)
+    /// Let this key sign roots (repeatable)
     #[arg(help_heading = ROLES, long, value_name = "FILE")]
     pub root_key: Vec<PathBuf>,
-    /// How many root keys must sign; with one key: 1
+    /// Require this many root signatures [default with one key: 1]
     #[arg(help_heading = ROLES, long, value_name = "N")]
     pub root_threshold: Option<u32>,
-    /// Public key of somebody who signs the index (repeatable)
+    /// Let this key sign the index (repeatable)
     #[arg(help_heading = ROLES, long, value_name = "FILE")]
     pub index_key: Vec<PathBuf>,
-    /// How many index keys must sign; with one key: 1
+    /// Require this many index signatures [default with one key: 1]
     #[arg(help_heading = ROLES, long, value_name = "N")]
     pub index_threshold: Option<u32>,
-    /// Public key of somebody who approves versions (repeatable); with this role, versions
-    /// without approvals are left out. Older programs refuse such a root
+    /// Let this key approve versions (repeatable). Clients then ignore unapproved versions; older
+    /// clients refuse the root
     #[arg(help_heading = ROLES, long, value_name = "FILE")]
     pub approvals_key: Vec<PathBuf>,
-    /// How many must approve; with one key: 1
+    /// Require this many approvals [default with one key: 1]
     #[arg(help_heading = ROLES, long, value_name = "N")]
     pub approvals_threshold: Option<u32>,
-    /// Packages whose versions others sign, by patterns like kubevirt-* (repeatable: the first
-    /// that fits a package counts)
+    /// Delegate signing of the packages that match a pattern such as kubevirt-* (repeatable: the
+    /// first match applies)
     #[arg(help_heading = ROLES, long, value_name = "NAME=PATTERN[,PATTERN]")]
     pub delegate: Vec<Named>,
-    /// Public key of somebody who signs the packages of a delegation (repeatable)
+    /// Let this key sign the packages of a delegation (repeatable)
     #[arg(help_heading = ROLES, long, value_name = "NAME=FILE")]
     pub delegate_key: Vec<Named>,
-    /// How many keys of a delegation must sign; 1 when not given
+    /// Require this many signatures for a delegation [default: 1]
     #[arg(help_heading = ROLES, long, value_name = "NAME=N")]
     pub delegate_threshold: Vec<Named>,
 }
