@@ -12,5 +12,5 @@ mod trust;
 pub use network::{Jobs, Network};
 pub use output::{ColorChoice, Force, Format, LogFormat, Logging, Reporting};
 pub use requests::package_request;
-pub use sources::{Chosen, Sources, has_unused_parts, repository_url, without_secrets};
+pub use sources::{Sources, has_unused_parts, repository_url, without_secrets};
 pub use trust::{AsOf, BundleKeys, Trust, read_trust_file};

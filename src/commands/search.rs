@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use kubepkg_core::index::{IndexVersion, Withdrawn};
 use kubepkg_core::select::{Catalog, Selection};
-use kubepkg_remote::repository::Repository;
+use kubepkg_remote::repository::{Repositories, Repository};
 use serde_json::{Value, json};
 
 use crate::flags::{Format, Jobs, Network, Reporting, Sources};
