@@ -1,13 +1,19 @@
 # shellcheck shell=bash
 echo "== clients that do nothing, or little"
-for kind in plain tls; do
-    beside "unread_$kind" $kind '--idle-timeout 6s' unread http/1.1 200 6 "$large_digest"
-done
+# unread TIMEOUT IDLE WHAT: runs rude/unread.py over each protocol.
+unread() {
+    local flags="--idle-timeout $1" name=unread_$2
+    beside "${name}_plain" plain "$flags" unread http/1.1 200 "$2" "$large_digest"
+    beside "${name}_tls" tls "$flags" unread http/1.1 200 "$2" "$large_digest"
+    beside "${name}_h2" tls "$flags" unread h2 100 "$2" "$large_digest"
+    found "${name}_plain" "200 clients that never read: $3"
+    found "${name}_tls" 'the same with TLS'
+    found "${name}_h2" 'the same with 100 clients of HTTP/2 and 32 requests each'
+}
+unread 1h never 'memory is bounded, others are served'
+unread 6s 6 'all are closed after the timeout'
+
 for kind in plain tls; do beside "full_$kind" $kind '--max-connections 50' full 50 "$large_digest"; done
-beside unread_h2 tls '--idle-timeout 6s' unread h2 100 6 "$large_digest"
-found unread_plain '200 clients that never read: others are served, they are ended'
-found unread_tls 'the same with TLS'
-found unread_h2 '100 clients of HTTP/2 that never read, with 32 requests each'
 found full_plain 'as many connections as there may be: in use, others are refused; quiet, they make way'
 found full_tls 'the same with TLS'
 

@@ -1,8 +1,8 @@
 """usage: idle.py HOST:PORT PID COUNT IDLE MANIFEST [CA]
 
-COUNT connections on which nothing happens, half of them after a request. Meanwhile the manifest at
-that path is there quickly, and the memory of the server is bounded. After IDLE seconds all are
-closed."""
+Opens COUNT idle connections, half of them after a request, and checks that the server closes them
+after IDLE seconds. If IDLE is `never`, checks instead that its memory is bounded and that it serves
+MANIFEST quickly while all are open."""
 
 import concurrent.futures
 import sys
@@ -24,13 +24,15 @@ def opened(server, n):
     return one
 
 
-def main(at, pid, count, idle, manifest, ca=None):
-    count, idle = int(count), float(idle)
-    server = Server(at, pid, ca)
+def open_all(server, count):
+    with concurrent.futures.ThreadPoolExecutor(THREADS) as threads:
+        return list(threads.map(lambda n: opened(server, n), range(count)))
+
+
+def check_held(server, count, manifest):
     before = server.memory()
     began = time.monotonic()
-    with concurrent.futures.ThreadPoolExecutor(THREADS) as threads:
-        held = list(threads.map(lambda n: opened(server, n), range(count)))
+    held = open_all(server, count)
     took = time.monotonic() - began
     memory = server.memory()
     check(server.established() >= count, f"{count} are open, not {server.established()}")
@@ -42,13 +44,27 @@ def main(at, pid, count, idle, manifest, ca=None):
     seconds = sorted(answer.seconds for answer in answers)
     print(f"a manifest meanwhile: {seconds[50] * 1000:.1f} ms, at most {seconds[-1] * 1000:.1f}")
     check(seconds[50] < 0.1, "a manifest is there quickly")
+    del held
 
+
+def check_closed(server, count, idle, manifest):
+    held = open_all(server, count - 1)
+    began = time.monotonic()
+    held.append(opened(server, 1))
     until("none is left", idle + 5, lambda: server.established() == 0)
     gone = time.monotonic() - began
     check(gone >= idle, f"none is closed before its time: {gone:.1f} s")
     print(f"all were closed after {gone:.1f} s")
     check(server.ask("HEAD", manifest).status == 200, "and others are taken again")
     del held
+
+
+def main(at, pid, count, idle, manifest, ca=None):
+    server = Server(at, pid, ca)
+    if idle == "never":
+        check_held(server, int(count), manifest)
+    else:
+        check_closed(server, int(count), float(idle), manifest)
 
 
 main(*sys.argv[1:])

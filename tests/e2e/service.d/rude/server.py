@@ -4,6 +4,7 @@ import collections
 import os
 import socket
 import ssl
+import subprocess
 import time
 
 # Addresses to come from: one alone has no ports for that many connections.
@@ -69,11 +70,9 @@ class Server:
         return found
 
     def established(self):
-        """Connections to it, as the system counts them."""
-        port = f":{self.address[1]:04X}"
-        with open("/proc/net/tcp") as lines:
-            split = (line.split() for line in lines)
-            return sum(1 for line in split if line[1].endswith(port) and line[3] == "01")
+        """Counts its connections. `ss` filters in the kernel; /proc/net/tcp is too slow to poll."""
+        command = ["ss", "-Htn", "state", "established", f"sport = :{self.address[1]}"]
+        return subprocess.check_output(command).count(b"\n")
 
 
 def request(method, path, lines=""):
