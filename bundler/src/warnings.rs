@@ -63,7 +63,7 @@ fn about_unpackaged(head: &Head, signed: bool) -> String {
         true => "the public key of the bundle's signer (--bundle-key)",
         false => "a signature (`kubepkg bundle sign`) and its public key (--bundle-key)",
     };
-    let alternative = match head.needs_signature() {
+    let alternative = match signed || head.needs_signature() {
         true => "",
         false => ", or --allow-unpinned-images",
     };

@@ -171,7 +171,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
 
 fn made(arguments: &Arguments) -> String {
     format!(
-        "made a new store in {}; nothing was accepted here before",
+        "made a new store in {}; it has no earlier imports to compare this bundle with",
         arguments.store.display()
     )
 }
@@ -204,7 +204,7 @@ fn acceptable(index: &ReceiptIndex) -> String {
             )
         }
         None => format!(
-            "{} does not expire: nobody notices when newer ones are held back",
+            "{} does not expire, so an outdated copy cannot be detected",
             index.url
         ),
     }

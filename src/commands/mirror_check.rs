@@ -119,6 +119,9 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
                 span(began.elapsed()),
                 unreferenced(&checked),
             ));
+            if checked.findings.is_empty() {
+                printer.say("no damage found");
+            }
         }
     }
     let open = checked

@@ -260,7 +260,7 @@ fn say_tls(spoken: &Spoken, printer: &Printer) {
             Made::Kept => "using the certificate made before",
         };
         printer.say(&format!(
-            "{what}; nodes trust it by /node-config/ca.crt, whose SHA-256 is {}",
+            "{what}; nodes can download the CA from /node-config/ca.crt; its SHA-256 is {}",
             ca.fingerprint
         ));
     }

@@ -254,7 +254,7 @@ async fn merge(
     let merged = draft.merge(&index, &arguments.relocate)?;
     let published: usize = index.packages.values().map(|p| p.versions.len()).sum();
     printer.say(&format!(
-        "continuing {text}: {} unchanged, {} only in the base",
+        "continuing {text}: {} unchanged, {} carried over without a source file",
         count(published - merged.kept, "version", "versions"),
         merged.kept
     ));

@@ -85,7 +85,7 @@ fn known(entry: &str, ids: Vec<String>) -> Result<(), CommandError> {
         return Ok(());
     }
     let hint = match ids.as_slice() {
-        [] => "nothing was accepted here yet".to_owned(),
+        [] => "there are no trust records yet".to_owned(),
         ids => format!("there are: {}", ids.join(", ")),
     };
     Err(CommandError::not_found("there is no such trust entry")

@@ -76,7 +76,7 @@ fn published_versions_are_kept_and_the_base_is_checked() {
     publisher
         .index(&[&merge[..], &key].concat())
         .ok()
-        .says("only in the base");
+        .says("carried over");
     assert_eq!(publisher.versions(), ["1.1.0", "1.0.0"]);
     // without a key it is judged by who was trusted before; with none, that is said loudly
     let run = publisher.index(&merge).ok();
@@ -376,7 +376,7 @@ fn an_older_base_than_the_one_accepted_is_not_continued() {
     publisher
         .index(&merge)
         .ok()
-        .says("0 versions unchanged, 1 only in the base");
+        .says("0 versions unchanged, 1 carried over");
     publisher.serve();
     publisher.index(&merge).ok();
     // the old one is handed out again, with its good signature

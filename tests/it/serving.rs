@@ -224,7 +224,7 @@ fn only_an_import_that_is_accepted_makes_a_store() {
     with("mirror", "other.pub").fails(3, "hint:");
     assert!(!scratch.path("mirror").exists());
     with("http://mirror:5000", "release.pub").fails(2, "--store takes a folder");
-    let said = "made a new store in mirror; nothing was accepted here before";
+    let said = "made a new store in mirror; it has no earlier imports to compare this bundle with";
     with("mirror", "release.pub").ok().says(said);
     assert!(!with("mirror", "release.pub").ok().stderr.contains(said));
 }

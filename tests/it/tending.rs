@@ -140,7 +140,8 @@ fn a_backup_can_be_served_and_grows() {
     let scratch = &publisher.scratch;
     mirror(scratch, "backup", &["copy"])
         .ok()
-        .says("as of commit 1");
+        .says("as of commit 1")
+        .says("no damage found");
     let again = mirror(scratch, "backup", &["copy", "-o", "json"])
         .ok()
         .json();

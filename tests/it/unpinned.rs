@@ -5,7 +5,7 @@ use kubepkg_core::bundle::format::DISCOVERED_IMAGES;
 use kubepkg_test_support::forge::Forge;
 use kubepkg_test_support::{Chart, ImageBuilder, Package};
 
-use crate::command::Run;
+use crate::command::{Run, Scratch};
 use crate::publisher::Publisher;
 
 const ALLOW: &[&str] = &["--allow-unpinned-images"];
@@ -125,4 +125,20 @@ fn create_does_not_advise_the_flag_where_import_needs_a_signature() {
     let run = run.ok().says("import needs a signature");
     assert!(!run.stderr.contains(ALLOW[0]), "{}", run.stderr);
     import(&publisher, ALLOW).fails(3, "1 file belongs to no package");
+}
+
+#[test]
+fn create_does_not_advise_the_flag_for_a_signed_bundle() {
+    let scratch = Scratch::new();
+    scratch.run(&["repo", "keygen", "ann"]).ok();
+    let run = scratch.run(&[
+        "bundle",
+        "create",
+        "-o",
+        "f.tar",
+        "--file=ann.pub=notes.txt",
+        "--sign-key=ann.key",
+    ]);
+    let run = run.ok().says("--bundle-key");
+    assert!(!run.stderr.contains(ALLOW[0]), "{}", run.stderr);
 }

@@ -65,7 +65,7 @@ pub fn show(memories: &[Memory], format: Format, printer: &Printer) -> anyhow::R
             printer.answer_json(&json!({ "entries": list }))
         }
         Format::Table if memories.is_empty() => {
-            printer.say("nothing was accepted here yet");
+            printer.say("there are no trust records yet");
             Ok(())
         }
         Format::Table => {
@@ -76,7 +76,7 @@ pub fn show(memories: &[Memory], format: Format, printer: &Printer) -> anyhow::R
                     "URL",
                     "TRUSTED",
                     "ROOT",
-                    "INDEX OF",
+                    "GENERATED",
                     "ACCEPTED",
                     "WITHDRAWN",
                 ],
