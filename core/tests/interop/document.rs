@@ -28,7 +28,7 @@ const PASSED_OVER: [(&str, &str, &str); 2] = [
     (
         "trust.jsonl",
         trust::NEED_FETCH,
-        "without the file there is nothing to judge: fetching it has failed before",
+        "fetching a missing index fails before any signature is checked",
     ),
     ("values-yaml.jsonl", TOO_DEEP.0, TOO_DEEP.1),
 ];
@@ -51,7 +51,7 @@ fn cell(text: &str) -> String {
 fn tables() -> String {
     let mut out = String::new();
     let differences = differences();
-    out += "## Files\n\n| File | Cases | Run | Other outcome here | By |\n|---|---|---|---|---|\n";
+    out += "## Files\n\n| File | Cases | Run | Different outcome | Test |\n|---|---|---|---|---|\n";
     for (file, test) in RUN {
         let name = file
             .trim_start_matches("interop/")
@@ -75,7 +75,7 @@ fn tables() -> String {
     for (file, case, why) in PASSED_OVER {
         let _ = writeln!(out, "| {file}: {case} | {} |", cell(why));
     }
-    out += "\n## Cases with another outcome here\n\n| File | Case | Why |\n|---|---|---|\n";
+    out += "\n## Cases with a different outcome\n\n| File | Case | Why |\n|---|---|---|\n";
     for (file, case, why) in differences {
         let _ = writeln!(out, "| {file} | {} | {} |", cell(case), cell(why));
     }

@@ -38,11 +38,11 @@ pub const RUN: &[(&str, &str)] = &[
 pub const NOT_RUN: &[(&str, &str)] = &[
     (
         "bundle/cases.jsonl",
-        "edits of the existing program's bundle, whose layout is not read: each has a counterpart",
+        "these modify a bundle in the Go program's format; each has a counterpart below",
     ),
     (
         "bundle/example.tar",
-        "a bundle in the existing program's layout",
+        "a bundle in the Go program's format, which kubepkg does not read",
     ),
     (
         "bundle/example.contents.txt",

@@ -16,33 +16,32 @@ use crate::vectors::{lines, text};
 pub const DIFFERENCES: [(&str, &str); 6] = [
     (
         "dependency-installed-not-published",
-        "what is installed stays unless it is asked for, also where no repository lists it any \
-         more: a mirror holds a selection. The requirement is met by it, so nothing moves",
+        "the installed version meets the requirement and is kept, even if no repository lists it: \
+         a mirror holds only some versions",
     ),
     (
         "dependency-installed-package-gone",
-        "an installed package meets a requirement by name as it meets one by capability; the \
-         check in the cluster says the same",
+        "an installed package meets a requirement by name even if no repository lists it, as it \
+         does in the cluster",
     ),
     (
         "unversioned-installed",
-        "a requirement without constraint is met by the installed package without version, and \
-         what is installed stays unless it is asked for",
+        "an installed package without a version meets a requirement without a constraint, and is \
+         kept",
     ),
     (
         "requested-provider-later",
-        "a requested package offers the capability, wherever it stands in the call: nothing that \
-         is not needed is installed",
+        "a requested package provides the capability regardless of argument order, so no second \
+         provider is installed",
     ),
     (
         "provider-version-without-capability",
-        "the existing program is wrong here: it takes a version that does not offer what it is \
-         taken for",
+        "the Go program selects a version that lacks the required capability",
     ),
     (
         "installed-requirement-not-protected",
-        "the existing program is wrong here: the installed package would break. The newest version \
-         that does not break it is taken, and the plan says so",
+        "the Go program breaks the installed package; kubepkg selects the newest compatible \
+         version and says so in the plan",
     ),
 ];
 

@@ -23,13 +23,12 @@ pub const NEED_FETCH: &str = "plain-missing-index";
 pub const STRICTER_HERE: [(&str, &str); 2] = [
     (
         "plain-expired-index",
-        "the existing program looks at the expiry of an index only when there is a root; who \
-         sets one means it",
+        "the Go program checks expiry only with a root of trust; kubepkg always checks it",
     ),
     (
         "root-yaml-body-unsigned",
-        "root.yaml must equal its numbered twin byte for byte: else readers that take the one \
-         follow another root than those that take the other",
+        "root.yaml must equal its numbered copy byte for byte, or two clients could follow \
+         different roots",
     ),
 ];
 

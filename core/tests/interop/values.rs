@@ -14,19 +14,19 @@ pub const DIFFERENT: &[(&str, &str)] = &[
     ),
     (
         "tab after indent",
-        "only Go refuses it; nobody reads something else",
+        "only Go refuses it, and its meaning is unambiguous",
     ),
     (
         "tab in block scalar",
-        "only Go refuses it; nobody reads something else",
+        "only Go refuses it, and its meaning is unambiguous",
     ),
     (
         "directive 1.1",
-        "no directive is taken: they change what a text means",
+        "directives are refused because they change how the text is read",
     ),
     (
         "tag directive",
-        "no directive is taken: they change what a text means",
+        "directives are refused because they change how the text is read",
     ),
     (
         "duplicate via true",
@@ -35,7 +35,4 @@ pub const DIFFERENT: &[(&str, &str)] = &[
 ];
 
 /// A text that is deeper than our reader of the JSON beside it goes, and than our own limit.
-pub const TOO_DEEP: (&str, &str) = (
-    "deep nesting",
-    "nested deeper than any reader here goes: it is refused before it is read",
-);
+pub const TOO_DEEP: (&str, &str) = ("deep nesting", "exceeds the nesting limit, and is refused");
