@@ -64,7 +64,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
         let taken_away = std::fs::remove_file(&private_file);
         return match taken_away {
             Ok(()) => Err(error.into()),
-            Err(_) => Err(error
+            Err(_) => Err(CommandError::from(error)
                 .hint(format!(
                     "remove {} before you try again",
                     private_file.display()

@@ -86,7 +86,7 @@ struct Of {
     mirror: Option<String>,
     /// Network flags.
     #[command(flatten)]
-    reach: Network,
+    network: Network,
     /// Concurrency limits.
     #[command(flatten)]
     jobs: Jobs,

@@ -45,7 +45,7 @@ fn trust_records_in_a_store_prevent_a_rollback() {
     };
     block_on(async {
         let store =
-            FileStore::open(&publisher.scratch.path("store"), OpenMode::OpenOrCreate).unwrap();
+            FileStore::open(publisher.scratch.path("store"), OpenMode::OpenOrCreate).unwrap();
         let records = StoreTrust::new(&store, urls.clone(), &given, options.now);
         let open = || repository::open::<_, anyhow::Error>(&client, &records, &options);
         assert!(
