@@ -27,6 +27,8 @@ struct Host {
 struct Health {
     /// Failures since its last good answer.
     failures: u32,
+    /// Failures since its last response that needed no retry, even if the body broke off.
+    unanswered: u32,
     /// Good answers.
     answers: u64,
     /// Nobody asks it before.
@@ -108,6 +110,7 @@ impl Health {
     fn new(limits: PerHost) -> Health {
         Health {
             failures: 0,
+            unanswered: 0,
             answers: 0,
             paused_until: None,
             moment: 0,
@@ -160,6 +163,17 @@ impl Host {
 }
 
 impl Slot {
+    /// Records a response that needs no retry.
+    pub(crate) fn responded(&self) {
+        self.host.health().unanswered = 0;
+    }
+
+    /// Whether the host failed more often in a row than one request is tried. Queued requests take
+    /// turns, so it would be minutes before any of them had used up its own tries.
+    pub(crate) fn is_down(&self, policy: &Retry) -> bool {
+        self.host.health().unanswered > policy.tries
+    }
+
     /// The host did what it was asked.
     pub(crate) fn went_well(&self) {
         let mut health = self.host.health();
@@ -183,6 +197,7 @@ impl Slot {
         if health.moment == self.moment {
             self.host.shrink(&mut health, busy);
             health.moment += 1;
+            health.unanswered = health.unanswered.saturating_add(1);
             health.failures = health.failures.saturating_add(1);
         }
         let own = policy.backoff(health.failures.max(1));

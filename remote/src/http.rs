@@ -122,6 +122,8 @@ struct Failed {
     asked: Option<Duration>,
     /// Good answers the host had given when it refused because it has too much to do.
     busy: Option<u64>,
+    /// The host fails for all requests, so this one is not retried.
+    down: bool,
     /// The host that failed, if it is a token server or the target of a redirect.
     other_host: Option<String>,
 }
@@ -132,6 +134,7 @@ impl From<Fault> for Failed {
             fault,
             asked: None,
             busy: None,
+            down: false,
             other_host: None,
         }
     }
@@ -273,18 +276,23 @@ impl Http {
                 let busy = busy.then(|| slot.answers());
                 let fault = trouble(response, limit, self.retry.patience).await;
                 Err(Failed {
+                    down: !refused && asked.is_none() && slot.is_down(&self.retry),
                     asked,
                     busy,
                     ..fault.into()
                 })
             }
-            Ok(response) => Ok(Answer { response, slot }),
+            Ok(response) => {
+                slot.responded();
+                Ok(Answer { response, slot })
+            }
             Err(fault) => {
                 if fault.is_passing() {
                     slot.failed(&self.retry, None, false);
                 }
                 let sent_here = !matches!(ask.line, Way::Own | Way::Host(_));
                 Err(Failed {
+                    down: slot.is_down(&self.retry),
                     other_host: sent_here.then(|| host_of(&ask.url)),
                     ..fault.into()
                 })
@@ -319,6 +327,7 @@ impl Http {
             fault,
             asked,
             busy,
+            down,
             other_host,
         } = failed;
         let patient = asked.is_none_or(|asked| asked <= self.retry.patience);
@@ -326,7 +335,7 @@ impl Http {
             Some(answers) => tries.again_when_busy(answers),
             None => tries.again(),
         };
-        if fault.is_passing() && patient && again() {
+        if fault.is_passing() && patient && !down && again() {
             tracing::debug!(place, %fault, "trying again");
             return Ok(());
         }

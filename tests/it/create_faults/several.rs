@@ -69,3 +69,18 @@ fn a_registry_that_is_down_is_not_asked_for_every_image() {
     assert_eq!(down.count("/manifests/"), 1);
     assert_eq!(maker.upstream.count("/gone/manifests/"), 1);
 }
+
+#[test]
+fn queued_requests_give_up_together_when_the_registry_is_down() {
+    let maker = Maker::new();
+    maker
+        .upstream
+        .fault("/manifests/", Fault::Status(502), usize::MAX);
+    let list: Vec<String> = (0..200)
+        .map(|n| format!("{}/app:{n}", maker.upstream.host()))
+        .collect();
+    maker.scratch.write("list", list.join("\n"));
+    maker.create(&["--images-from=list"]).fails(5, "200 items");
+    let requests = maker.upstream.count("/manifests/");
+    assert!(requests < 100, "{requests}");
+}
