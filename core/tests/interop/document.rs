@@ -75,7 +75,7 @@ fn tables() -> String {
     for (file, case, why) in PASSED_OVER {
         let _ = writeln!(out, "| {file}: {case} | {} |", cell(why));
     }
-    out += "\n## Cases with a different outcome\n\n| File | Case | Why |\n|---|---|---|\n";
+    out += "\n## Cases with another outcome here\n\n| File | Case | Why |\n|---|---|---|\n";
     for (file, case, why) in differences {
         let _ = writeln!(out, "| {file} | {} | {} |", cell(case), cell(why));
     }
