@@ -424,7 +424,7 @@ mod tests {
             ("minFree: 200\n", "200"),
             ("minFree: [1]\n", "one value"),
             ("gcEvery: often\n", "no duration"),
-            ("listen: here\n", "socket address"),
+            ("listen: here\n", "IP address and port"),
             ("listen: []\n", "the list is empty"),
             ("anonymousPush: maybe\n", "true or false"),
             ("logFormat: xml\n", "none of"),
