@@ -16,7 +16,6 @@ mod printer;
 mod progress;
 mod report;
 mod repositories;
-mod root_files;
 mod settings_pages;
 mod signing;
 mod state;
@@ -63,7 +62,8 @@ fn run(arguments: &[OsString]) -> ExitCode {
             if let Some(store) = &store {
                 report.reword(|text| commands::store_folder::typeable(text, store));
             }
-            report.hint = report.hint.and_then(|hint| cli.hints.apply(&hint));
+            let hint = cli.hints.mirror_hint(&error).or(report.hint);
+            report.hint = hint.and_then(|hint| cli.hints.apply(&hint));
             printer.report(&report, json);
             ExitCode::from(report.exit)
         }

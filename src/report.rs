@@ -49,6 +49,10 @@ macro_rules! classified_types {
 
 classified_types![
     CommandError,
+    kubepkg_builder::charts::ChartError,
+    kubepkg_builder::files::FileError,
+    kubepkg_builder::push::PushError,
+    kubepkg_builder::sources::SourceError,
     kubepkg_bundler::CreateError,
     kubepkg_core::bundle::FormatError,
     kubepkg_core::bundle::verify::ClosureError,
@@ -71,6 +75,7 @@ classified_types![
     kubepkg_core::trust::GivenError,
     kubepkg_core::trust::MemoryError,
     kubepkg_core::trust::RootError,
+    kubepkg_core::trust::TooManyConflicts,
     kubepkg_core::trust::TrustError,
     kubepkg_core::trust::TrustFileError,
     kubepkg_core::yaml::YamlError,
@@ -93,6 +98,7 @@ classified_types![
     #[cfg(feature = "operator")]
     kubepkg_operator::leader::Error,
     kubepkg_remote::RemoteError,
+    kubepkg_remote::repository::RepositoryError,
 ];
 
 /// A failure, ready to be shown.
@@ -353,6 +359,7 @@ mod tests {
             "mirror",
             "node-config",
             "images",
+            "builder",
             "helm",
             "operator",
         ] {

@@ -1,6 +1,5 @@
 //! Private keys to sign with, from files and variables: the same in every verb that signs.
 
-mod index_files;
 mod messages;
 pub mod next_step;
 
@@ -17,17 +16,17 @@ use crate::passphrase;
 use crate::places;
 use crate::printer::Printer;
 
-pub use index_files::IndexFiles;
+pub use kubepkg_builder::index_files::IndexFiles;
 pub use messages::{MAX_LEAD, WrittenIndex, later_than};
 
 /// Keys that sign what a verb writes.
 #[derive(Clone, Debug, Default, Args)]
 pub struct SignKeys {
-    /// Private key to sign with (repeatable: several keys give a list of signatures); its
-    /// passphrase is asked for, or read from the file KUBEPKG_KEY_PASSPHRASE_FILE names
+    /// Sign with this private key (repeatable). A passphrase is read from the terminal, or from the
+    /// file named in KUBEPKG_KEY_PASSPHRASE_FILE
     #[arg(long, value_name = "FILE")]
     pub sign_key: Vec<PathBuf>,
-    /// Variable that holds a private key (its PEM text) to sign with (repeatable)
+    /// Sign with the PEM private key in this environment variable (repeatable)
     #[arg(long, value_name = "VARIABLE")]
     pub sign_key_env: Vec<String>,
 }

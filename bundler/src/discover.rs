@@ -156,8 +156,7 @@ fn release(
             None => return Ok(None),
         },
         (None, Some(tree), Some(source)) => {
-            let (files, values) =
-                kubepkg_core::tree::compose(tree, &source.path, variant, component)?;
+            let (files, values) = tree::compose_chart(tree, &source.path, variant, component)?;
             (ChartContent::Files(files), values)
         }
         _ => return Ok(None),

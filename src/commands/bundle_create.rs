@@ -22,8 +22,8 @@ use kubepkg_core::time::Time;
 use kubepkg_core::trust::Remembered;
 
 use crate::cache::Cache;
-use crate::cli::{Force, Jobs, Reach, Sources, package_request};
 use crate::error::CommandError;
+use crate::flags::{Force, Jobs, Network, Sources, package_request};
 use crate::interrupt;
 use crate::printer::{Printer, table};
 use crate::progress::Meter;
@@ -92,10 +92,10 @@ pub struct Arguments {
     /// Where packages come from.
     #[command(flatten)]
     pub sources: Sources,
-    /// How to reach others.
+    /// Network flags.
     #[command(flatten)]
-    pub reach: Reach,
-    /// How hard to work.
+    pub network: Network,
+    /// Concurrency limits.
     #[command(flatten)]
     pub jobs: Jobs,
     /// Overwriting.
@@ -158,7 +158,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let signers = arguments.keys.read(printer)?;
     let keys: Vec<&PrivateKey> = signers.keys().map(|(_, key)| key).collect();
     let client = arguments
-        .reach
+        .network
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
     let tables = Cache::of_user();
     let meter = Meter::new(printer);

@@ -8,13 +8,14 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use clap::ValueEnum;
+use kubepkg_core::location::redacted;
 use kubepkg_core::text;
 use kubepkg_helm::{Helm, Options};
 use kubepkg_images::inputs::read_text;
 use kubepkg_images::{Error, Inputs, Report, Rules, Search};
 
 use crate::error::CommandError;
-use crate::flags::{Jobs, Reach};
+use crate::flags::{Jobs, Network};
 use crate::printer::Printer;
 use crate::units::count;
 use crate::{interrupt, places};
@@ -63,10 +64,10 @@ pub struct Arguments {
     /// HOST/PATH; indexes and classic charts too if it is a kubepkg mirror
     #[arg(long, value_name = "URL")]
     pub mirror: Option<String>,
-    /// How to reach others.
+    /// Network flags.
     #[command(flatten)]
-    pub reach: Reach,
-    /// How hard to work.
+    pub network: Network,
+    /// Concurrency limits.
     #[command(flatten)]
     pub jobs: Jobs,
 }
@@ -243,6 +244,11 @@ fn read_inputs(paths: &[PathBuf]) -> anyhow::Result<Inputs> {
         if path == Path::new("-") {
             let text = read_text("standard input", std::io::stdin().lock())?;
             inputs.add_text("standard input", text);
+        } else if path.to_string_lossy().contains("://") && !path.exists() {
+            let error = CommandError::not_found("images takes files and folders, not URLs")
+                .at(redacted(&path.to_string_lossy()))
+                .hint("download it first; for a chart, use `helm pull`");
+            return Err(error.into());
         } else {
             inputs.add(path)?;
         }

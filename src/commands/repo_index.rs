@@ -1,13 +1,13 @@
 //! `repo index`: a signed index of the package files in a folder.
 
 mod base;
-mod charts;
+mod messages;
 mod replaced;
-mod sources;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use kubepkg_builder::{charts, root_files, sources};
 use kubepkg_core::index::Index;
 use kubepkg_core::index::build::{Draft, Relocation};
 use kubepkg_core::location::CanonicalUrl;
@@ -17,11 +17,10 @@ use kubepkg_remote::Client;
 use self::base::Base;
 use self::replaced::ReplacedIndex;
 use crate::error::CommandError;
-use crate::flags::{Force, Jobs, Reach, Trust};
+use crate::flags::{Force, Jobs, Network, Trust, without_secrets};
 use crate::interrupt;
 use crate::output::{self, FolderLock, exists};
 use crate::printer::Printer;
-use crate::root_files;
 use crate::signing::{IndexFiles, SignKeys, WrittenIndex, later_than};
 use crate::units::{count, local_time, parse_duration};
 
@@ -60,21 +59,20 @@ pub struct Arguments {
     /// Folder with package files
     #[arg(value_name = "DIR")]
     pub folder: PathBuf,
-    /// The index to write; - for stdout, unsigned
+    /// Write the index to this file; - for stdout, unsigned
     #[arg(short, long, value_name = "FILE", default_value = "index.yaml")]
     pub output: PathBuf,
     /// Who signs.
     #[command(flatten)]
     pub sign: SignKeys,
-    /// Published index to continue, URL or file: its versions are kept; one that is not there
-    /// yet is no error
+    /// Keep the versions of this published index; start a new index if it does not exist yet
     #[arg(long, value_name = "URL|FILE")]
     pub merge: Option<String>,
     /// Move charts and trees of published versions from one registry path to another
     /// (repeatable); each chart must be there with its published digest
     #[arg(long, value_name = "oci://OLD=oci://NEW", requires = "merge")]
     pub relocate: Vec<Relocation>,
-    /// Fetch charts that name a digest too, and compare
+    /// Also fetch charts that are already pinned, and verify their digests
     #[arg(long)]
     pub verify: bool,
     /// Who must have signed the index that is continued.
@@ -83,20 +81,20 @@ pub struct Arguments {
     /// Replace the keys that earlier runs trusted for the published index
     #[arg(help_heading = "Trust", long)]
     pub change_trust: bool,
-    /// How long the index is valid, e.g. 90d or 12h; needed under a root of trust
+    /// Let the index expire after this long, e.g. 90d or 12h; required under a root of trust
     #[arg(long, value_name = "DURATION", value_parser = parse_duration)]
     pub expires: Option<Duration>,
-    /// URL the index will be served at; clients refuse it under any other URL
+    /// Record the URL that will serve the index; clients refuse it under any other URL
     #[arg(long, value_name = "URL")]
     pub url: Option<String>,
     /// Fetch through this mirror: images and OCI charts from any registry that holds them under
     /// HOST/PATH; indexes and classic charts too if it is a kubepkg mirror
     #[arg(long, value_name = "URL")]
     pub mirror: Option<String>,
-    /// How to reach others.
+    /// Network flags.
     #[command(flatten)]
-    pub reach: Reach,
-    /// How hard to work.
+    pub network: Network,
+    /// Concurrency limits.
     #[command(flatten)]
     pub jobs: Jobs,
     /// Overwriting.
@@ -115,10 +113,12 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     // Another command may have written the output in the meantime.
     let target = lock.zip(check_output(&arguments)?);
     let client = arguments
-        .reach
+        .network
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
-    let mut draft = sources::collect(&arguments.folder, printer)?;
-    charts::warn_of_secrets(&draft, printer);
+    let mut draft = sources::collect(&arguments.folder, &mut |file| {
+        messages::skipped(&file, printer)
+    })?;
+    messages::warn_of_secrets(&draft, printer);
     if let Some(url) = &arguments.url {
         draft.set_repository(served_at(url)?);
     }
@@ -126,7 +126,10 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let made = interrupt::run(printer, again, async {
         let before = merge(&client, &arguments, &mut draft, printer).await?;
         let jobs = usize::from(arguments.jobs.jobs);
-        let pinned = charts::pin(&client, &mut draft, jobs, printer).await?;
+        let pinned = charts::pin(&client, &mut draft, jobs, |chart| {
+            messages::pinned(chart, printer)
+        })
+        .await?;
         if arguments.verify {
             let compared = charts::verify(&client, draft.charts(), jobs).await?;
             let charts = count(compared, "chart has", "charts have");
@@ -237,6 +240,7 @@ async fn merge(
     let trust = &arguments.trust;
     let change = arguments.change_trust;
     let base = base::load(client, text, trust, change, printer).await?;
+    let text = without_secrets(text);
     let Base::Found { index, checked } = base else {
         printer.say(&format!("{text} does not exist yet: starting a new index"));
         return Ok(Before::default());
@@ -250,7 +254,7 @@ async fn merge(
     let merged = draft.merge(&index, &arguments.relocate)?;
     let published: usize = index.packages.values().map(|p| p.versions.len()).sum();
     printer.say(&format!(
-        "continuing {text}: {} unchanged, {} only in the base",
+        "continuing {text}: {} unchanged, {} carried over without a source file",
         count(published - merged.kept, "version", "versions"),
         merged.kept
     ));

@@ -23,10 +23,10 @@ use crate::printer::Printer;
                        Example:\n  kubepkg repo keygen release --encrypt"
 )]
 pub struct Arguments {
-    /// Path and name of both files, without their endings
+    /// The path of both files, without the extension
     #[arg(value_name = "PREFIX")]
     pub prefix: PathBuf,
-    /// Put the private key under a passphrase
+    /// Encrypt the private key with a passphrase
     #[arg(long)]
     pub encrypt: bool,
 }
@@ -64,7 +64,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
         let taken_away = std::fs::remove_file(&private_file);
         return match taken_away {
             Ok(()) => Err(error.into()),
-            Err(_) => Err(error
+            Err(_) => Err(CommandError::from(error)
                 .hint(format!(
                     "remove {} before you try again",
                     private_file.display()

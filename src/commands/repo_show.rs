@@ -1,21 +1,21 @@
 //! `repo show` and `repo verify`: what an index offers, who signed it, until when.
 
-use kubepkg_bundler::repositories::places;
 use kubepkg_core::index::signature::{MAX_SIGNATURE_FILE, Signatures};
 use kubepkg_core::index::{Index, LeftOut, MAX_INDEX, Withdrawn};
 use kubepkg_core::location::CanonicalUrl;
 use kubepkg_core::text::one_line;
 use kubepkg_core::time::Time;
 use kubepkg_remote::Client;
+use kubepkg_remote::repository::{Repository, locate};
 use serde_json::{Value, json};
 
 use super::search::{label, withdrawn};
 use crate::config::Config;
 use crate::error::CommandError;
-use crate::flags::{Format, Jobs, Reach, Reporting, Sources, Trust, repository_url};
+use crate::flags::{Format, Jobs, Network, Reporting, Sources, Trust, repository_url};
 use crate::interrupt;
 use crate::printer::{Printer, table};
-use crate::repositories::{Opened, Repositories, why};
+use crate::repositories::{self, why};
 use crate::state::State;
 use crate::units::{count, local_time};
 
@@ -49,7 +49,7 @@ Example:
 pub struct Show {
     #[command(flatten)]
     of: Of,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }
@@ -63,7 +63,7 @@ pub struct Show {
 pub struct Verify {
     #[command(flatten)]
     of: Of,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }
@@ -71,7 +71,7 @@ pub struct Verify {
 /// One repository, and who is trusted for it.
 #[derive(Debug, clap::Args)]
 struct Of {
-    /// Its index: URL, file, or name of a repository of `repo add`
+    /// The URL or file of the index, or a name from `repo add`
     #[arg(value_name = "URL|FILE|NAME")]
     repository: String,
     /// Whom to trust.
@@ -84,10 +84,10 @@ struct Of {
     /// repository by its upstream URL
     #[arg(long, value_name = "URL")]
     mirror: Option<String>,
-    /// How to reach others.
+    /// Network flags.
     #[command(flatten)]
-    reach: Reach,
-    /// How hard to work.
+    network: Network,
+    /// Concurrency limits.
     #[command(flatten)]
     jobs: Jobs,
 }
@@ -101,8 +101,8 @@ impl Of {
         }
     }
 
-    fn open(&self, client: &Client, printer: &Printer) -> anyhow::Result<Opened> {
-        let repositories = Repositories::open_to_show(client, &self.sources(), printer)?;
+    fn open(&self, client: &Client, printer: &Printer) -> anyhow::Result<Repository> {
+        let repositories = repositories::open_to_show(client, &self.sources(), printer)?;
         match repositories.opened() {
             [opened] => Ok(opened.clone()),
             _ => Err(CommandError::not_found("there is no such repository")
@@ -125,7 +125,7 @@ impl Of {
         let url = repository_url(&self.repository)?;
         let again = "nothing was changed; run the same command again";
         let places = interrupt::run(printer, again, async {
-            Ok(places(client, std::slice::from_ref(&url)).await?)
+            Ok(locate(client, std::slice::from_ref(&url)).await?)
         })?;
         let remembered = State::of_user(printer).read()?;
         Ok(places.iter().any(|place| {
@@ -140,7 +140,7 @@ struct Shown {
     url: CanonicalUrl,
     index: std::sync::Arc<Index>,
     /// What was found out, where it was judged.
-    judged: Option<Opened>,
+    judged: Option<Repository>,
     /// The key ids its signature file names, where it was not judged; `None` for a signature
     /// that names none.
     claimed: Vec<Option<String>>,
@@ -149,7 +149,7 @@ struct Shown {
 /// Shows an index.
 pub fn run_show(arguments: Show, printer: &Printer) -> anyhow::Result<()> {
     let of = &arguments.of;
-    let client = of.reach.client(of.mirror.as_deref(), &of.jobs)?;
+    let client = of.network.client(of.mirror.as_deref(), &of.jobs)?;
     let shown = if of.can_be_judged(&client, printer)? {
         let opened = of.open(&client, printer)?;
         Shown {
@@ -174,7 +174,7 @@ pub fn run_show(arguments: Show, printer: &Printer) -> anyhow::Result<()> {
 /// Verifies an index.
 pub fn run_verify(arguments: Verify, printer: &Printer) -> anyhow::Result<()> {
     let of = &arguments.of;
-    let client = of.reach.client(of.mirror.as_deref(), &of.jobs)?;
+    let client = of.network.client(of.mirror.as_deref(), &of.jobs)?;
     let opened = of.open(&client, printer)?;
     match arguments.reporting.output {
         Format::Json => {

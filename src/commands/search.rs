@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use kubepkg_core::index::{IndexVersion, Withdrawn};
 use kubepkg_core::select::{Catalog, Selection};
+use kubepkg_remote::repository::{Repositories, Repository};
 use serde_json::{Value, json};
 
-use crate::flags::{Format, Jobs, Reach, Reporting, Sources};
+use crate::flags::{Format, Jobs, Network, Reporting, Sources};
 use crate::printer::{Printer, table};
-use crate::repositories::{Opened, Repositories};
+use crate::repositories;
 
 const LONG: &str = "\
 List the packages whose name or description contains TERM, or all packages, each in the version \
@@ -40,13 +41,13 @@ pub struct Arguments {
     /// repository by its upstream URL
     #[arg(long, value_name = "URL")]
     pub mirror: Option<String>,
-    /// How to reach others.
+    /// Network flags.
     #[command(flatten)]
-    pub reach: Reach,
-    /// How hard to work.
+    pub network: Network,
+    /// Concurrency limits.
     #[command(flatten)]
     pub jobs: Jobs,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }
@@ -59,15 +60,15 @@ struct Found<'a> {
     versions: usize,
     description: &'a str,
     home: &'a str,
-    repository: &'a Opened,
+    repository: &'a Repository,
 }
 
 /// Searches.
 pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let client = arguments
-        .reach
+        .network
         .client(arguments.mirror.as_deref(), &arguments.jobs)?;
-    let repositories = Repositories::open(&client, &arguments.sources, printer)?;
+    let repositories = repositories::open(&client, &arguments.sources, printer)?;
     let catalog = repositories.catalog();
     let term = arguments.term.unwrap_or_default().to_lowercase();
     let found = find(&repositories, &catalog, &term);
@@ -148,7 +149,7 @@ impl Found<'_> {
             self.name.to_owned(),
             version,
             description.to_owned(),
-            self.repository.called(),
+            self.repository.display_name(),
         ]
     }
 

@@ -30,8 +30,7 @@ pub struct Arguments {
     /// Id of the entry, as `kubepkg trust show` lists it
     #[arg(value_name = "ENTRY")]
     pub entry: String,
-    /// The mirror's store, a folder on this host or s3://BUCKET/PREFIX; your own trust records when
-    /// not given
+    /// Reset a record in this store: a folder or s3://BUCKET/PREFIX [default: your own records]
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: Option<PathBuf>,
 }
@@ -86,7 +85,7 @@ fn known(entry: &str, ids: Vec<String>) -> Result<(), CommandError> {
         return Ok(());
     }
     let hint = match ids.as_slice() {
-        [] => "nothing was accepted here yet".to_owned(),
+        [] => "there are no trust records yet".to_owned(),
         ids => format!("there are: {}", ids.join(", ")),
     };
     Err(CommandError::not_found("there is no such trust entry")

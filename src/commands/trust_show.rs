@@ -5,6 +5,7 @@ mod root;
 
 use std::path::{Path, PathBuf};
 
+use kubepkg_builder::root_files;
 use kubepkg_core::text;
 use kubepkg_core::trust::{Anchor, Entry, KeySet};
 use kubepkg_core::yaml::go;
@@ -15,7 +16,6 @@ use crate::error::CommandError;
 use crate::flags::{Format, Reporting, read_trust_file};
 use crate::output::read_file;
 use crate::printer::{Printer, table};
-use crate::root_files;
 
 /// Larger than any root or trust file, in bytes.
 const MAX_FILE: u64 = 16 * 1024 * 1024;
@@ -36,10 +36,10 @@ pub struct Arguments {
     /// A root or a trust file
     #[arg(value_name = "FILE", conflicts_with = "store")]
     pub file: Option<PathBuf>,
-    /// A mirror's store: a folder on this host, or s3://BUCKET/PREFIX
+    /// Show the records of this store: a folder or s3://BUCKET/PREFIX
     #[arg(long, value_name = "DIR|s3://BUCKET")]
     pub store: Option<PathBuf>,
-    /// Form of the answer.
+    /// The output format.
     #[command(flatten)]
     pub reporting: Reporting,
 }

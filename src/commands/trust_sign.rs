@@ -5,6 +5,7 @@ mod packages;
 
 use std::path::{Path, PathBuf};
 
+use kubepkg_builder::root_files;
 use kubepkg_core::api::{ApiVersionError, INDEX_KIND, PACKAGE_SOURCE_KIND};
 use kubepkg_core::index::build::MAX_SOURCE_FILE;
 use kubepkg_core::index::{Index, IndexError, MAX_INDEX};
@@ -16,7 +17,6 @@ use self::packages::Statement;
 use crate::error::CommandError;
 use crate::output::{FolderLock, read_file};
 use crate::printer::Printer;
-use crate::root_files;
 use crate::signing::{IndexFiles, Signers, WrittenIndex, next_step};
 use crate::units::{count, local_time};
 
@@ -38,14 +38,14 @@ use crate::units::{count, local_time};
         kubepkg trust sign packages/cdi.yaml --key team.key"
 )]
 pub struct Arguments {
-    /// What to sign
+    /// The root, index or package file to sign
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// Private key to sign with (repeatable); its passphrase is asked for, or read from the
-    /// file KUBEPKG_KEY_PASSPHRASE_FILE names
+    /// Sign with this private key (repeatable). A passphrase is read from the terminal, or from the
+    /// file named in KUBEPKG_KEY_PASSPHRASE_FILE
     #[arg(long, value_name = "FILE")]
     pub key: Vec<PathBuf>,
-    /// Variable that holds a private key (its PEM text) to sign with (repeatable)
+    /// Sign with the PEM private key in this environment variable (repeatable)
     #[arg(long, value_name = "VARIABLE")]
     pub key_env: Vec<String>,
     /// Approve the PackageSources in FILE, instead of signing them for a delegation
@@ -90,7 +90,8 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
     let on_wait = |notice: &str| printer.say(notice);
     let lock = match kind {
         FileKind::Root => root_files::lock(file, on_wait)?,
-        FileKind::Index | FileKind::Packages => FolderLock::acquire(file, on_wait)?,
+        FileKind::Index => FolderLock::acquire(&IndexFiles::at(file).index, on_wait)?,
+        FileKind::Packages => FolderLock::acquire(file, on_wait)?,
     };
     match kind {
         FileKind::Root => sign_root(&lock, file, &signers, printer),

@@ -1,4 +1,4 @@
-//! Groups of flags that mean the same in every verb that has them.
+//! Flags for connections to registries and other servers.
 
 use std::path::PathBuf;
 
@@ -10,9 +10,9 @@ use crate::error::CommandError;
 
 const NETWORK: &str = "Network";
 
-/// How registries and servers are reached.
+/// Connection and credential settings.
 #[derive(Clone, Debug, Args)]
-pub struct Reach {
+pub struct Network {
     /// Use plain HTTP for this host[:port]; loopback addresses need no flag (repeatable)
     #[arg(help_heading = NETWORK, long, value_name = "HOST")]
     pub plain_http: Vec<String>,
@@ -35,8 +35,8 @@ pub struct Reach {
     pub hosts_dir: Option<PathBuf>,
 }
 
-impl Reach {
-    /// A client that reaches others this way, through `mirror` where one is given.
+impl Network {
+    /// Builds a client with these settings, which uses `mirror` if one is given.
     pub fn client(&self, mirror: Option<&str>, jobs: &Jobs) -> anyhow::Result<Client> {
         let options = Options {
             jobs: usize::from(jobs.jobs),
@@ -75,7 +75,7 @@ impl Reach {
     }
 }
 
-/// How hard to work.
+/// Concurrency limits.
 #[derive(Clone, Copy, Debug, Args)]
 pub struct Jobs {
     /// Run this many transfers at the same time

@@ -1,21 +1,22 @@
-//! Repositories a verb takes packages from: flags first, then the configuration.
+//! Selects package repositories: those of `--repo`, or else the configured ones.
 
 use std::collections::BTreeMap;
 
 use clap::Args;
-use kubepkg_core::location::CanonicalUrl;
+use kubepkg_core::location::{CanonicalUrl, redacted};
 use kubepkg_core::trust::{Given, Remembered};
 
 use super::trust::{TRUST, Trust};
 use crate::config::Config;
 use crate::error::CommandError;
+use crate::places::expand_home;
 use crate::printer::Printer;
 
 /// Where packages come from, and who is trusted for it.
 #[derive(Clone, Debug, Default, Args)]
 pub struct Sources {
-    /// Index of a repository: URL, file, or name of a repository of `repo add` (repeatable:
-    /// earlier ones come first) [default: all of `repo list`]
+    /// Use this package repository: the URL or file of its index, or a name from `repo add`
+    /// (repeatable; earlier ones have priority) [default: all of `repo list`]
     #[arg(long, value_name = "URL|FILE|NAME")]
     pub repo: Vec<String>,
     /// Whom to trust.
@@ -41,8 +42,7 @@ impl Sources {
     /// The repositories to use.
     ///
     /// # Errors
-    /// None is given and none is configured; nothing says whom to trust. Who is trusted for a
-    /// repository that was used before is remembered.
+    /// No repository is given or configured, or no keys are given, configured or recorded.
     pub fn chosen(
         &self,
         remembered: &Remembered,
@@ -114,8 +114,15 @@ pub fn has_unused_parts(text: &str) -> bool {
     scheme != "file" && (authority.contains('@') || rest.contains(['?', '#']))
 }
 
-/// The canonical URL of a repository given as URL or as the path of its index file (or of the
-/// folder that index.yaml lies in).
+/// A URL or path for messages, without the parts of a URL that may be secret.
+pub fn without_secrets(text: &str) -> String {
+    match text.contains("://") {
+        true => redacted(text),
+        false => text.to_owned(),
+    }
+}
+
+/// Returns the canonical URL for an index URL, an index file, or a folder with `index.yaml`.
 pub fn repository_url(text: &str) -> Result<CanonicalUrl, CommandError> {
     let wrong = |error: kubepkg_core::location::UrlError| CommandError::usage(error.to_string());
     if text.contains("://") {
@@ -129,7 +136,7 @@ pub fn repository_url(text: &str) -> Result<CanonicalUrl, CommandError> {
         }
         return Ok(url);
     }
-    let path = std::fs::canonicalize(text).map_err(|error| {
+    let path = std::fs::canonicalize(expand_home(text.into())).map_err(|error| {
         CommandError::io("there is no such repository", error)
             .at(text)
             .hint("give the URL of an index (https://…/index.yaml) or the path of an index file")

@@ -14,6 +14,15 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("kubepkg-importer", &["kubepkg-core", "kubepkg-remote"]),
     ("kubepkg-mirror", &["kubepkg-core"]),
     ("kubepkg-node-config", &["kubepkg-core"]),
+    (
+        "kubepkg-builder",
+        &[
+            "kubepkg-core",
+            "kubepkg-remote",
+            "kubepkg-helm",
+            "kubepkg-images",
+        ],
+    ),
     ("kubepkg-helm", &["kubepkg-core"]),
     ("kubepkg-images", &["kubepkg-core", "kubepkg-helm"]),
     (
@@ -31,6 +40,7 @@ const ARROWS: &[(&str, &[&str])] = &[
             "kubepkg-mirror",
             "kubepkg-node-config",
             "kubepkg-images",
+            "kubepkg-builder",
             "kubepkg-helm",
         ],
     ),
@@ -239,6 +249,7 @@ fn libraries_read_no_environment() {
         "mirror",
         "node-config",
         "images",
+        "builder",
         "helm",
         "operator",
     ] {

@@ -8,24 +8,26 @@ use crate::error::shown;
 /// File contents by relative path.
 type Files = BTreeMap<String, Vec<u8>>;
 
+/// A package tree lacks a file or library that a component needs.
+#[derive(Debug, thiserror::Error)]
+#[error("the package tree lacks {} for component {}", shown(.missing), shown(.component))]
+pub struct ComposeError {
+    missing: String,
+    component: String,
+}
+
 /// Returns the chart of `component` below `root`, with its libraries, and the values to apply.
 ///
-/// The first of the component's values files replaces `values.yaml`; the caller merges the others.
-///
-/// # Errors
-/// The tree lacks the chart, a library or a values file.
-pub fn compose(
+/// The first of the component's values files replaces `values.yaml`; the others are merged in.
+pub fn compose_chart(
     tree: &Files,
     root: &str,
     variant: &Variant,
     component: &Component,
-) -> Result<(Files, Vec<Vec<u8>>), String> {
-    let missing = |what: &str| {
-        format!(
-            "the package tree lacks {} for component {}",
-            shown(what),
-            shown(&component.name)
-        )
+) -> Result<(Files, Vec<Vec<u8>>), ComposeError> {
+    let missing = |what: &str| ComposeError {
+        missing: what.to_owned(),
+        component: component.name.clone(),
     };
     let mut files = folder(tree, root, &component.path);
     if !files.contains_key("Chart.yaml") {
@@ -37,13 +39,9 @@ pub fn compose(
             .iter()
             .find(|library| library_name(library) == name);
         let library = library.ok_or_else(|| missing(&format!("library {name}")))?;
-        let library = folder(tree, root, &library.path);
-        if library.is_empty() {
-            return Err(missing(&format!("library {name}")));
-        }
         // Helm reads a subchart's name from its Chart.yaml, so the package's text stays out of paths.
         files.retain(|path, _| !path.starts_with(&format!("charts/{name}/")));
-        for (path, content) in library {
+        for (path, content) in folder(tree, root, &library.path) {
             files.insert(format!("charts/library-{n}/{path}"), content);
         }
     }
@@ -103,7 +101,9 @@ mod tests {
         )
         .unwrap();
         let component = &variant.components[0];
-        let (files, values) = compose(&tree, "/p", &variant, component).unwrap();
+        let Ok((files, values)) = compose_chart(&tree, "/p", &variant, component) else {
+            panic!("no chart");
+        };
         assert_eq!(files.len(), 5);
         assert_eq!(files["values.yaml"], b"p/web/a.yaml");
         assert_eq!(
@@ -111,7 +111,10 @@ mod tests {
             b"p/lib/common/Chart.yaml"
         );
         assert_eq!(values, [b"p/web/b.yaml"]);
-        let error = compose(&tree, "other", &variant, component).unwrap_err();
-        assert_eq!(error, "the package tree lacks Chart.yaml for component web");
+        let error = compose_chart(&tree, "other", &variant, component).unwrap_err();
+        assert_eq!(
+            error.to_string(),
+            "the package tree lacks Chart.yaml for component web"
+        );
     }
 }

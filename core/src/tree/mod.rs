@@ -19,7 +19,7 @@ use std::path::PathBuf;
 use crate::error::{Classify, Kind, shown};
 
 pub use artifact::{Artifact, CONTENT_DIGEST, artifact, content_digest, layer};
-pub use compose::compose;
+pub use compose::{ComposeError, compose_chart};
 pub use pack::{Packed, pack, pack_files};
 pub use read::read_files;
 pub use unpacked::Unpacked;

@@ -14,43 +14,50 @@ use kubepkg_core::index::signature::{Entry, MAX_SIGNATURE_FILE, MAX_SIGNATURES, 
 use kubepkg_core::keys::{KeyId, PrivateKey};
 use kubepkg_core::trust::sign_index;
 
-use crate::error::CommandError;
-use crate::output::{FolderLock, exists, read_file};
+use crate::files::{FileError, FolderLock, exists, read_file};
 
 /// The paths of an index and of its signature file.
 #[derive(Debug)]
 pub struct IndexFiles {
     /// The index.
     pub index: PathBuf,
-    /// The same path with `.sig` appended.
+    /// Its signature file.
     pub signature: PathBuf,
 }
 
 impl IndexFiles {
     /// The files of the index at `index`, which need not exist yet.
+    ///
+    /// Symbolic links are resolved, so that an update changes the real files and keeps the links.
+    /// Lock the folder of the returned [`IndexFiles::index`].
     pub fn at(index: &Path) -> IndexFiles {
-        let mut signature = index.as_os_str().to_owned();
-        signature.push(".sig");
+        let real_index = resolve_link(index);
+        let [named, real] = [index, &real_index].map(|path| path.with_added_extension("sig"));
+        let signature = if !named.exists() && real.exists() {
+            real
+        } else {
+            named
+        };
         IndexFiles {
-            index: index.to_owned(),
-            signature: signature.into(),
+            index: real_index,
+            signature: resolve_link(&signature),
         }
     }
 
     /// Reads the bytes of the index.
-    pub fn read(&self) -> Result<Vec<u8>, CommandError> {
+    pub fn read(&self) -> Result<Vec<u8>, FileError> {
         read_file(&self.index, MAX_INDEX)
     }
 
     /// The entries of the signature file: none if it is missing or malformed.
-    pub fn signatures(&self) -> Result<Vec<Entry>, CommandError> {
+    pub fn signatures(&self) -> Result<Vec<Entry>, FileError> {
         let parsed = Signatures::parse(&self.signature_bytes()?.unwrap_or_default());
         Ok(parsed
             .map(|file| file.entries().to_vec())
             .unwrap_or_default())
     }
 
-    fn signature_bytes(&self) -> Result<Option<Vec<u8>>, CommandError> {
+    fn signature_bytes(&self) -> Result<Option<Vec<u8>>, FileError> {
         let read = || read_file(&self.signature, MAX_SIGNATURE_FILE);
         exists(&self.signature)?.then(read).transpose()
     }
@@ -61,7 +68,7 @@ impl IndexFiles {
         lock: &FolderLock,
         text: &[u8],
         keys: impl Iterator<Item = (&'k KeyId, &'k PrivateKey)>,
-    ) -> Result<(), CommandError> {
+    ) -> Result<(), FileError> {
         let keys: Vec<_> = keys.collect();
         let sign = |(id, key): &(&KeyId, &PrivateKey)| Entry {
             key_id: id.to_string(),
@@ -93,10 +100,7 @@ impl IndexFiles {
 
     /// The signatures, without the stale ones of `keys` that killed updates left behind. Those
     /// would otherwise pile up beyond the length that readers accept.
-    fn current_signatures(
-        &self,
-        keys: &[(&KeyId, &PrivateKey)],
-    ) -> Result<Vec<Entry>, CommandError> {
+    fn current_signatures(&self, keys: &[(&KeyId, &PrivateKey)]) -> Result<Vec<Entry>, FileError> {
         let mut entries = self.signatures()?;
         if entries.len() > keys.len() {
             let text = self.read()?;
@@ -114,17 +118,24 @@ impl IndexFiles {
         lock: &FolderLock,
         text: &[u8],
         keys: impl Iterator<Item = &'k PrivateKey>,
-    ) -> Result<(), CommandError> {
+    ) -> Result<(), FileError> {
         let mut file = self.signature_bytes()?;
         for key in keys {
-            let signed = sign_index(file.as_deref(), text, key).map_err(|error| {
-                CommandError::refused("cannot read the existing signature file")
-                    .at(self.signature.display())
-                    .because(error)
-                    .hint("remove it, then sign again")
-            })?;
+            let signed =
+                sign_index(file.as_deref(), text, key).map_err(|error| FileError::Signatures {
+                    path: self.signature.clone(),
+                    source: error,
+                })?;
             file = Some(signed.into_bytes());
         }
         file.map_or(Ok(()), |file| lock.stage(&self.signature, &file)?.replace())
+    }
+}
+
+/// Returns the target of a link, or `path` itself if it is not a link or is dangling.
+fn resolve_link(path: &Path) -> PathBuf {
+    match path.canonicalize() {
+        Ok(target) if path.is_symlink() => target,
+        _ => path.to_owned(),
     }
 }
