@@ -35,6 +35,7 @@ sandbox() {
     # Short: the path of a socket has at most 107 bytes.
     work=$(mktemp -d "${KPTEST_TMP:-/tmp}/kubepkg-e2e.XXXXXX")
     "${sudo[@]}" env PATH="$PATH" WORK="$work" KUBEPKG="$KUBEPKG" KPTEST_CACHE="$cache" CI="${CI:-}" \
+        KPTEST_CONFORMANCE="${KPTEST_CONFORMANCE:-}" KPTEST_PATIENCE="${KPTEST_PATIENCE:-}" \
         unshare --net --mount --pid --fork --kill-child --mount-proc bash "$0" "$@" || rc=$?
     if [ -n "${KPTEST_KEEP:-}" ]; then
         echo "kept: $work"
