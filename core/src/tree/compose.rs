@@ -37,11 +37,13 @@ pub fn compose_chart(
         let library = variant
             .libraries
             .iter()
-            .find(|library| library_name(library) == name);
+            .find(|library| library_name(library) == name)
+            .map(|library| folder(tree, root, &library.path))
+            .filter(|files| !files.is_empty());
         let library = library.ok_or_else(|| missing(&format!("library {name}")))?;
         // Helm reads a subchart's name from its Chart.yaml, so the package's text stays out of paths.
         files.retain(|path, _| !path.starts_with(&format!("charts/{name}/")));
-        for (path, content) in folder(tree, root, &library.path) {
+        for (path, content) in library {
             files.insert(format!("charts/library-{n}/{path}"), content);
         }
     }
