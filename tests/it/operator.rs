@@ -77,7 +77,7 @@ fn with_helm(version: &str) -> Scratch {
 
 #[test]
 fn the_executor_refuses_helm_3() {
-    with_helm("v3.19.0").run(&EXECUTOR).fails(1, "needs Helm 4");
+    with_helm("v3.19.0").run(&EXECUTOR).fails(1, "v3.19.0");
 }
 
 #[test]

@@ -39,9 +39,10 @@ impl Archive {
     ) -> Result<Archive, String> {
         let tree = tree::read_files(layer)
             .map_err(|error| format!("cannot unpack the package tree: {error}"))?;
-        let (mut files, overlays) = tree::compose(&tree, root, variant, component)?;
+        let (mut files, overlays) = tree::compose_chart(&tree, root, variant, component)
+            .map_err(|error| error.to_string())?;
         if let Some(first) = files.get_mut(VALUES).filter(|_| !overlays.is_empty()) {
-            let mut merged = Value::Object(Map::new());
+            let mut merged = Map::new();
             let texts = std::iter::once(&*first).chain(&overlays);
             for (name, text) in component.values_files.iter().zip(texts) {
                 let values = read_values(text)

@@ -57,7 +57,7 @@ fn parse(text: &str) -> Value {
 fn definition(group: &str, kind: Kind, text: &str) -> Value {
     let resource = kind.resource(group);
     let mut file = parse(text);
-    inline_references(&mut file["schema"], &parse(SHARED));
+    expand(&mut file["schema"], &parse(SHARED));
     for (field, of_type) in [
         ("apiVersion", "string"),
         ("kind", "string"),
@@ -103,14 +103,22 @@ fn definition(group: &str, kind: Kind, text: &str) -> Value {
 }
 
 /// Replaces each `$ref`, which Kubernetes does not allow, with the shared schema it names.
-fn inline_references(schema: &mut Value, shared: &Value) {
+/// Also bounds each `int32`: the API server does not, and the operator could not read the object.
+fn expand(schema: &mut Value, shared: &Value) {
     let Value::Object(members) = schema else {
         return;
     };
     if let Some(Value::String(name)) = members.remove("$ref") {
         members.extend(shared[name].as_object().cloned().unwrap_or_default());
     }
+    if members
+        .get("format")
+        .is_some_and(|format| format == "int32")
+    {
+        members.entry("minimum").or_insert(i32::MIN.into());
+        members.entry("maximum").or_insert(i32::MAX.into());
+    }
     for member in members.values_mut() {
-        inline_references(member, shared);
+        expand(member, shared);
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::HashMap;
 use std::sync::{Arc, LazyLock};
+use std::thread;
 
 use cel::{Context, Env, ExecutionError, IdedExpr};
 use kubepkg_core::api::HealthCheckExpr;
@@ -13,8 +14,9 @@ use super::{Health, ObjectRef, group};
 /// Real expressions have about 200 bytes.
 const MAX_LENGTH: usize = 2048;
 
-/// The parser and the interpreter recurse, and must fit a worker thread's stack.
-const MAX_DEPTH: u16 = 16;
+/// The parser and the interpreter recurse once for each link of `a.b.c`, without a limit. This
+/// fits the longest chain of [`MAX_LENGTH`] bytes in a debug build. Unused pages cost nothing.
+const STACK_SIZE: usize = 256 << 20;
 
 static ENV: LazyLock<Arc<Env>> = LazyLock::new(|| {
     let mut env = Env::stdlib();
@@ -63,6 +65,10 @@ impl Expressions {
 
     /// The first true expression of `inProgress`, `failed` and `current` decides.
     pub fn health(&self, object: &Value) -> Health {
+        isolated(|| self.evaluate(object)).unwrap_or_else(Health::Progressing)
+    }
+
+    fn evaluate(&self, object: &Value) -> Health {
         let mut context = Context::with_env(Arc::clone(&ENV));
         // An object has no status until its controller has seen it.
         context.add_variable_from_value("status", HashMap::<String, cel::Value>::new());
@@ -100,10 +106,24 @@ fn parse(text: &str) -> Result<IdedExpr, String> {
     if text.trim().is_empty() || text.len() > MAX_LENGTH {
         return Err(format!("an expression must have 1 to {MAX_LENGTH} bytes"));
     }
-    let parser = ENV.parser().max_recursion_depth(MAX_DEPTH);
-    parser
-        .parse(text)
-        .map_err(|errors| shown(errors.to_string().lines().next().unwrap_or_default()))
+    let first_line = |text: String| shown(text.lines().next().unwrap_or_default());
+    isolated(|| {
+        ENV.parser()
+            .parse(text)
+            .map_err(|errors| first_line(errors.to_string()))
+    })?
+}
+
+/// Runs `work` on its own thread, so that neither deep recursion nor a panic stops the operator.
+fn isolated<T: Send>(work: impl FnOnce() -> T + Send) -> Result<T, String> {
+    thread::scope(|scope| {
+        thread::Builder::new()
+            .stack_size(STACK_SIZE)
+            .spawn_scoped(scope, work)
+            .map_err(|error| format!("cannot start the CEL interpreter: {error}"))?
+            .join()
+            .map_err(|_| "the CEL interpreter failed".to_owned())
+    })
 }
 
 /// Never repeats a value, as CEL's own errors do: the object may be a Secret.
@@ -145,19 +165,21 @@ mod tests {
     #[test]
     fn broken_and_oversized_expressions_are_refused() {
         let nested = format!("{}true{}", "(".repeat(900), ")".repeat(900));
-        let sum = format!("1{}", "+1".repeat(900));
-        let path = format!("a{}", ".a".repeat(900));
-        for text in [
-            "",
-            "status.ready ==",
-            "'open",
-            "a = b",
-            &nested,
-            &sum,
-            &path,
-            &"a".repeat(3000),
-        ] {
+        for text in ["", "a ==", "'open", "a = b", &nested, &"a".repeat(3000)] {
             assert!(parse(text).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn the_longest_chains_do_not_overflow_the_stack() {
+        for link in [".a", "[0]", ".size()", "+1"] {
+            let source = HealthCheckExpr {
+                current: format!("a{}", link.repeat((MAX_LENGTH - 1) / link.len())),
+                ..HealthCheckExpr::default()
+            };
+            let health =
+                Expressions::compile(&source).map(|compiled| compiled.health(&Value::Null));
+            assert_ne!(health, Ok(Health::Ready));
         }
     }
 }

@@ -183,6 +183,9 @@ fn completed_job(object: &Value) -> Health {
 fn job(object: &Value) -> Health {
     match completed_job(object) {
         Progressing(_) if object["spec"]["suspend"] == true => Ready,
+        Failed(why) => Failed(format!(
+            "{why}; delete the Job so that a retry runs it again"
+        )),
         health => health,
     }
 }

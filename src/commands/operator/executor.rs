@@ -1,12 +1,11 @@
 //! `operator executor`: runs Helm on request.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use kubepkg_helm::Helm;
 use tokio::sync::oneshot;
 
-use crate::error::CommandError;
 use crate::printer::Printer;
 use crate::{interrupt, places};
 
@@ -26,7 +25,7 @@ pub struct Arguments {
 }
 
 pub fn run(arguments: &Arguments, printer: &Printer) -> anyhow::Result<()> {
-    let helm = find_helm(arguments.helm.as_deref())?;
+    let helm = Helm::find(arguments.helm.as_deref(), &places::programs())?;
     interrupt::serve(printer, async |interrupt| {
         let shutdown = async {
             tokio::select! {
@@ -36,20 +35,6 @@ pub fn run(arguments: &Arguments, printer: &Printer) -> anyhow::Result<()> {
         };
         Ok(kubepkg_operator::executor::serve(helm, &arguments.socket, shutdown).await?)
     })
-}
-
-/// Helm 3 renders charts, but lacks server-side apply and the wait strategies.
-pub fn find_helm(given: Option<&Path>) -> anyhow::Result<Helm> {
-    let helm = Helm::find(given, &places::programs())?;
-    if helm.version.trim_start_matches('v').starts_with("3.") {
-        let error =
-            CommandError::failed(format!("the operator needs Helm 4, not {}", helm.version));
-        return Err(error
-            .at(helm.program().display())
-            .hint("name a newer binary with --helm")
-            .into());
-    }
-    Ok(helm)
 }
 
 async fn stdin_closed() {

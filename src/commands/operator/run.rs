@@ -4,13 +4,14 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use kubepkg_core::api::GROUP;
+use kubepkg_helm::Helm;
 use kubepkg_operator::charts::Connection;
 use kubepkg_operator::{Settings, kubeconfig};
 
 use super::child::{ChildExecutor, LogFlags};
-use super::{executor, names};
+use super::names;
 use crate::error::CommandError;
-use crate::flags::Reach;
+use crate::flags::Network;
 use crate::printer::Printer;
 use crate::units::parse_duration;
 use crate::{interrupt, places};
@@ -60,7 +61,7 @@ pub struct Arguments {
     #[arg(long, value_name = "DIR")]
     cache_dir: Option<PathBuf>,
     #[command(flatten)]
-    reach: Reach,
+    network: Network,
     #[command(flatten)]
     log: LogFlags,
 }
@@ -71,7 +72,7 @@ pub fn run(arguments: &Arguments, printer: &Printer) -> anyhow::Result<()> {
         if arguments.socket.is_some() {
             return Ok(kubepkg_operator::run(settings, interrupt.requested()).await?);
         }
-        let helm = executor::find_helm(arguments.helm.as_deref())?;
+        let helm = Helm::find(arguments.helm.as_deref(), &places::programs())?;
         let mut child = ChildExecutor::start(&helm, &arguments.log)
             .map_err(|error| CommandError::io("cannot start the executor", error))?;
         settings.socket.clone_from(&child.socket);
@@ -92,7 +93,7 @@ impl Arguments {
                 CommandError::usage("--retry-backoff is longer than --retry-backoff-max").into(),
             );
         }
-        let options = self.reach.options(self.mirror.as_deref())?;
+        let options = self.network.options(self.mirror.as_deref())?;
         // Reports an unusable flag or file now instead of at the first download.
         kubepkg_remote::Client::new(options.clone())?;
         let cache_dir = self
