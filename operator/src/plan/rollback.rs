@@ -79,6 +79,9 @@ pub(super) fn automatic_target(world: &World) -> Result<&PackageRevision, String
     if world.package.spec.upgrade.atomic == Some(false) {
         return Err("spec.upgrade.atomic is false".to_owned());
     }
+    if world.package.has_flag(keys::ADOPT) {
+        return Err("that could uninstall a release that is being adopted".to_owned());
+    }
     if let Some(revision) = point_of_no_return(world) {
         return Err(format!(
             "version {} does not declare rollback as safe, so fix forward",

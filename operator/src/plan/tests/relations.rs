@@ -173,3 +173,18 @@ fn a_release_installed_by_hand_keeps_its_crds() {
         c.assert_ready("app");
     });
 }
+
+#[test]
+fn a_failed_upgrade_does_not_uninstall_what_it_adopted() {
+    with_crashes(|c| {
+        c.install("app", source("1", &["app"]));
+        let mut manual = c.releases["app"].clone();
+        manual.package = None;
+        c.releases.insert("db".to_owned(), manual);
+
+        c.install("app", source("2", &["db", "app:broken"]));
+        c.annotate("app", keys::ADOPT, "true");
+        c.assert_reports("app", Reason::UpgradeFailed, "being adopted");
+        c.assert_ran("app 1, db 2, app 2");
+    });
+}
