@@ -31,7 +31,9 @@ pub trait Backend: Send + Sync {
     /// Reads the newest revision of a release, or `None` if there is no release.
     async fn observe(&self, release: &ReleaseRef) -> Result<Option<Observed>>;
 
-    /// Installs or upgrades a release in an existing namespace, unless its mark is deployed.
+    /// Installs or upgrades a release in an existing namespace, unless it is already deployed with
+    /// this mark and content.
+    ///
     /// Returns when the cluster has the objects; they may not be ready yet.
     async fn apply(&self, component: &Component, log: &StageLog) -> Result<BackendRevision>;
 

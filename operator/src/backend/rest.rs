@@ -12,6 +12,8 @@ const TIMEOUT: Duration = Duration::from_secs(60);
 const JSON: &str = "application/json";
 const METADATA: &str =
     "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json";
+const DISCOVERY: &str = "application/json;as=APIGroupDiscoveryList;g=apidiscovery.k8s.io;v=v2,\
+    application/json;as=APIGroupDiscoveryList;g=apidiscovery.k8s.io;v=v2beta1";
 
 /// A failed request.
 #[derive(Debug, thiserror::Error)]
@@ -96,12 +98,25 @@ impl Rest {
 
     /// Deletes an object, if it exists, and its dependents.
     pub async fn delete(&self, path: &str) -> Result<()> {
-        let options = json!({"propagationPolicy": "Background"});
+        self.delete_unchanged(path, None).await
+    }
+
+    /// Like [`Rest::delete`], but fails with a conflict if the object has another version.
+    pub async fn delete_unchanged(&self, path: &str, resource_version: Option<&str>) -> Result<()> {
+        let options = json!({
+            "propagationPolicy": "Background",
+            "preconditions": {"resourceVersion": resource_version},
+        });
         optional(
             self.send(Method::DELETE, path, JSON, Some((JSON, &options)))
                 .await,
         )
         .map(drop)
+    }
+
+    /// Returns all API groups with their versions and resources.
+    pub async fn discover(&self) -> Result<Json> {
+        self.send(Method::GET, "/apis", DISCOVERY, None).await
     }
 
     /// Returns `None` if the cluster does not serve the object's kind.

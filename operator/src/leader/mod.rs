@@ -68,7 +68,7 @@ pub struct Leader {
     lease: Lease,
     installer: Installer,
     renewals: JoinSet<Error>,
-    _identity_lock: Option<File>,
+    _identity_lock: Option<IdentityLock>,
 }
 
 /// Waits until this process is the leader and no earlier leader can change a release.
@@ -157,12 +157,24 @@ async fn wait_for_executor(executor: &Executor) -> std::io::Result<String> {
 ///
 /// Whoever locks the file beside the socket is named after the executor. The lock proves that the
 /// previous process of that name is dead, so a restarted operator resumes its Lease at once.
-fn identity(executor: &Executor, executor_id: &str) -> std::io::Result<(String, Option<File>)> {
+fn identity(
+    executor: &Executor,
+    executor_id: &str,
+) -> std::io::Result<(String, Option<IdentityLock>)> {
     let system = rustix::system::uname();
     let host = system.nodename().to_string_lossy();
     let lock = File::create(executor.socket().with_added_extension("lock"))?;
     Ok(match lock.try_lock() {
-        Ok(()) => (format!("{host}_{executor_id}"), Some(lock)),
+        Ok(()) => (format!("{host}_{executor_id}"), Some(IdentityLock(lock))),
         Err(_) => (format!("{host}_{}", random_id()?), None),
     })
+}
+
+struct IdentityLock(File);
+
+impl Drop for IdentityLock {
+    fn drop(&mut self) {
+        // Closing is not enough while a child process that is just starting shares the file.
+        let _ = self.0.unlock();
+    }
 }

@@ -1,5 +1,6 @@
 //! One leader follows another.
 
+use rustix::process::{Signal, kill_process};
 use serde_json::json;
 
 use crate::crashes::blocked_apply;
@@ -18,6 +19,7 @@ async fn a_new_leader_starts_only_when_the_old_token_is_refused() {
     let old = Operator::start().await;
     let mut f = old.fixture().await;
     let call = blocked_apply(&f).await;
+    let helm = old.helm();
     expire_lease(&old).await;
 
     let new = Operator::join(old.options.clone()).await;
@@ -30,7 +32,10 @@ async fn a_new_leader_starts_only_when_the_old_token_is_refused() {
     f.apply(json!({"data": {"leader": "new"}})).await;
     let applied = f.observe().await;
 
-    // The old Helm wakes up when its hook is deleted, but can no longer write.
+    // The old Helm may still wait for its hook. When stopped, it tries to write its record.
+    if is_running(helm) {
+        let _ = kill_process(helm, Signal::TERM);
+    }
     call.await.unwrap().unwrap_err();
     assert_eq!(f.observe().await, applied);
     assert_eq!(f.config_map("main").await, Some(json!({"leader": "new"})));

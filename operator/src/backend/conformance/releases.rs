@@ -26,7 +26,14 @@ pub async fn install_upgrade_uninstall(f: &Fixture) {
     assert_eq!(f.try_apply(&component).await, Ok(revision));
     assert_eq!(f.log.take(), None, "a deployed mark runs nothing");
 
-    assert!(f.apply(json!({})).await > revision);
+    let mut changed = f.component(json!({}));
+    changed.mark = component.mark;
+    assert!(
+        f.try_apply(&changed)
+            .await
+            .expect("upgrade with a reused mark")
+            > revision
+    );
     assert_eq!(f.config_map("main").await, Some(json!(null)));
     assert_eq!(f.config_map("old").await, None);
 
@@ -158,6 +165,14 @@ pub async fn terminating_namespace_is_transient(f: &Fixture) {
     let hold = json!({"metadata": {"finalizers": ["kubepkg.dev/conformance"]}});
     f.api.merge(&path, &hold).await.expect("add a finalizer");
     f.api.delete(&path).await.expect("delete the namespace");
+    let (dry_run, probe) = (
+        format!("{path}/configmaps?dryRun=All"),
+        json!({"metadata": {"name": "probe"}}),
+    );
+    eventually("admission to notice", || async {
+        f.api.create(&dry_run, &probe).await.is_err()
+    })
+    .await;
     let result = f.try_apply(&f.component(json!({}))).await;
     assert!(matches!(result, Err(Error::Unavailable(_))), "{result:?}");
     f.uninstall().await;

@@ -4,7 +4,7 @@
 //! uninstall reads the stored manifest. Both get it before each run. They get it again after the
 //! run, which also covers a person who uses Helm on the release later.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use kubepkg_helm::manifest::{self, KEEP, RESOURCE_POLICY};
 use serde_json::{Value as Json, json};
@@ -14,7 +14,7 @@ use super::history::Revision;
 use crate::backend::rest::{Rest, escape};
 use crate::backend::{Error, ObjectRef, Result};
 
-const ESTABLISH_TIMEOUT: Duration = Duration::from_secs(60);
+const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL: Duration = Duration::from_millis(100);
 
 fn path(crd: &ObjectRef) -> String {
@@ -63,7 +63,7 @@ pub(super) async fn install(
     namespace: &str,
     replace: bool,
 ) -> Result<()> {
-    let mut crds = Vec::new();
+    let mut pending = Vec::new();
     for object in objects {
         let name = ObjectRef::of(object, namespace);
         let location = api.locate(&name).await?.ok_or_else(|| {
@@ -72,36 +72,40 @@ pub(super) async fn install(
                 name.api_version
             ))
         })?;
-        if replace || api.get_metadata(&location.path).await?.is_none() {
+        let apply = replace || api.get_metadata(&location.path).await?.is_none();
+        if apply {
             api.apply(&location.path, object).await?;
         }
-        crds.extend(name.is_crd().then_some(name));
+        pending.extend((apply && name.is_crd()).then_some(object));
     }
-    for crd in crds {
-        let late = |_| {
-            Error::Failed(format!(
-                "{crd} did not become established; see its conditions"
-            ))
-        };
-        tokio::time::timeout(ESTABLISH_TIMEOUT, established(api, &crd))
-            .await
-            .map_err(late)??;
+    // Helm finds kinds through discovery, which lags behind a CRD's Established condition.
+    let started = Instant::now();
+    while let Some(crd) = pending.first() {
+        if started.elapsed() > DISCOVERY_TIMEOUT {
+            let crd = ObjectRef::of(crd, namespace);
+            return Err(Error::Failed(format!(
+                "the cluster does not serve {crd}; see its conditions"
+            )));
+        }
+        tokio::time::sleep(POLL).await;
+        let discovery = api.discover().await?;
+        pending.retain(|crd| !is_served(&crd["spec"], &discovery));
     }
     Ok(())
 }
 
-async fn established(api: &Rest, crd: &ObjectRef) -> Result<()> {
-    loop {
-        let live = api.get(&path(crd)).await?.unwrap_or_default();
-        let mut conditions = live["status"]["conditions"]
-            .as_array()
-            .into_iter()
-            .flatten();
-        if conditions
-            .any(|condition| condition["type"] == "Established" && condition["status"] == "True")
-        {
-            return Ok(());
-        }
-        tokio::time::sleep(POLL).await;
+fn is_served(spec: &Json, discovery: &Json) -> bool {
+    fn items(list: &Json) -> impl Iterator<Item = &Json> {
+        list.as_array().into_iter().flatten()
     }
+    items(&spec["versions"])
+        .filter(|wanted| wanted["served"] == true)
+        .all(|wanted| {
+            items(&discovery["items"])
+                .filter(|group| group["metadata"]["name"] == spec["group"])
+                .flat_map(|group| items(&group["versions"]))
+                .filter(|version| version["version"] == wanted["name"])
+                .flat_map(|version| items(&version["resources"]))
+                .any(|resource| resource["resource"] == spec["names"]["plural"])
+        })
 }

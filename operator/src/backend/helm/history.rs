@@ -2,27 +2,26 @@
 
 use std::collections::BTreeMap;
 
+use kubepkg_core::digest::Digest;
 use kubepkg_helm::manifest;
 use kubepkg_helm::operation::MAX_HISTORY;
 use kubepkg_helm::record::{Record, Status};
 use serde_json::{Value as Json, json};
 
 use super::blocking;
+use crate::api::keys;
 use crate::backend::rest::{Rest, escape};
 use crate::backend::{
     BackendRevision, Component, Error, ObjectRef, Observed, ReleaseRef, ReleaseState, Result,
 };
-
-/// Names the package that owns a release.
-const PACKAGE_LABEL: &str = "kubepkg.dev/package";
 
 /// `<verb>-<revision>` of the operator's run. Helm copies labels to later revisions, so a number
 /// that does not match shows that someone else made the revision. The description cannot show
 /// this, because Helm stores it only on success.
 const RUN_LABEL: &str = "kubepkg.dev/run";
 
-/// The start of the chart's digest; a label is too short for all of it.
-const CHART_LABEL: &str = "kubepkg.dev/chart";
+/// A digest of chart and values. The record cannot serve: Helm normalizes both.
+const CONTENT_LABEL: &str = "kubepkg.dev/content";
 
 const MARK_PREFIX: &str = "kubepkg:";
 
@@ -34,15 +33,18 @@ pub(super) fn labels(
 ) -> BTreeMap<String, String> {
     let mut labels = component.labels.clone();
     labels.extend([
-        (PACKAGE_LABEL.to_owned(), component.release.package.clone()),
+        (keys::PACKAGE.to_owned(), component.release.package.clone()),
         (RUN_LABEL.to_owned(), format!("{verb}-{number}")),
-        (CHART_LABEL.to_owned(), chart_label(component)),
+        (CONTENT_LABEL.to_owned(), content_label(component)),
     ]);
     labels
 }
 
-fn chart_label(component: &Component) -> String {
-    component.digest.hex()[..48].to_owned()
+fn content_label(component: &Component) -> String {
+    let mut content = json!([component.digest.to_string(), component.values]);
+    content.sort_all_objects();
+    // A label value has at most 63 characters.
+    Digest::sha256(content.to_string()).hex()[..48].to_owned()
 }
 
 /// One revision of a release.
@@ -72,7 +74,7 @@ impl Revision {
     }
 
     pub fn package(&self) -> Option<&str> {
-        self.metadata["labels"][PACKAGE_LABEL].as_str()
+        self.metadata["labels"][keys::PACKAGE].as_str()
     }
 
     /// The Helm command that made this revision, if the operator ran it.
@@ -87,9 +89,7 @@ impl Revision {
 
     /// Whether this revision has the chart and values of `component`.
     pub fn has_content_of(&self, component: &Component) -> bool {
-        let values = self.record.values();
-        self.metadata["labels"][CHART_LABEL] == chart_label(component)
-            && (values == component.values || (values.is_null() && component.values == json!({})))
+        self.metadata["labels"][CONTENT_LABEL] == content_label(component)
     }
 
     pub fn into_observed(self) -> Observed {

@@ -11,7 +11,7 @@ mod outcome;
 mod release;
 
 use async_trait::async_trait;
-use tokio::sync::{Semaphore, SemaphorePermit};
+use tokio::sync::Semaphore;
 
 use self::history::{History, Revision};
 use self::release::{Intent, Release};
@@ -29,6 +29,8 @@ pub struct HelmBackend {
     calls: Semaphore,
     /// Runs that wait for objects can take minutes, so they get only half of the executor.
     waiting_calls: Semaphore,
+    /// Uninstalls wait too. They get the other half, less one run that is always free for the rest.
+    uninstalls: Semaphore,
 }
 
 impl HelmBackend {
@@ -40,6 +42,7 @@ impl HelmBackend {
             executor,
             calls: Semaphore::new(MAX_RUNS * 2),
             waiting_calls: Semaphore::new(MAX_RUNS / 2),
+            uninstalls: Semaphore::new(MAX_RUNS / 2 - 1),
         }
     }
 
@@ -49,24 +52,17 @@ impl HelmBackend {
         intent: Intent,
         log: &StageLog,
     ) -> Result<BackendRevision> {
-        let mut permits = self.admit(false).await;
-        let needs = chart::inspect(component).await?;
-        if needs.wait {
-            drop(permits);
-            permits = self.admit(true).await;
-        }
-        let mut release = Release::lock(self, &component.release).await?;
-        let result = release.deploy(component, needs, intent, log).await;
-        drop(permits);
-        result
-    }
-
-    async fn admit(&self, waits: bool) -> [Option<SemaphorePermit<'_>>; 2] {
-        let waiting = match waits {
-            true => self.waiting_calls.acquire().await.ok(),
+        let needs = {
+            let _call = self.calls.acquire().await;
+            chart::inspect(component).await?
+        };
+        let _waiting = match needs.wait {
+            true => Some(self.waiting_calls.acquire().await),
             false => None,
         };
-        [waiting, self.calls.acquire().await.ok()]
+        let _call = self.calls.acquire().await;
+        let mut release = Release::lock(self, &component.release).await?;
+        release.deploy(component, needs, intent, log).await
     }
 }
 
@@ -99,7 +95,13 @@ impl Backend for HelmBackend {
     }
 
     async fn uninstall(&self, release: &ReleaseRef, log: &StageLog) -> Result<()> {
-        let _permits = self.admit(true).await;
+        // Often there is nothing to do, and then there is no reason to queue behind slow uninstalls.
+        let call = self.calls.acquire().await;
+        if !Release::lock(self, release).await?.is_owned() {
+            return Ok(());
+        }
+        drop(call);
+        let _uninstall = self.uninstalls.acquire().await;
         let mut release = Release::lock(self, release).await?;
         if release.is_owned() {
             release.settle().await?;

@@ -292,11 +292,13 @@ impl<'a> Release<'a> {
 }
 
 /// Whether Helm has done its part for `component`. A rollback gets its mark only afterwards.
+/// Content is compared too, because marks repeat when a Package loses its revisions.
 fn is_deployed(latest: &Revision, component: &Component) -> bool {
     latest.record.status == Status::Deployed
+        && latest.has_content_of(component)
         && match latest.mark() {
             Some(mark) => mark == component.mark,
-            None => latest.own_verb() == Some("rollback") && latest.has_content_of(component),
+            None => latest.own_verb() == Some("rollback"),
         }
 }
 
