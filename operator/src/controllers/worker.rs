@@ -144,10 +144,7 @@ impl Worker {
             Step::Prune(number) => self.writer.prune(&world, number).await?,
             Step::Crd(name, change) => self.writer.change_crd(&world, &name, change).await?,
             Step::Record(revision) => self.unsaved = Some(revision.into()),
-            Step::Observe(release) => {
-                let observed = self.context.backend.observe(&release).await?;
-                Arc::make_mut(&mut self.releases).insert(release, observed);
-            }
+            Step::Observe(release) => self.observe(&world, release).await?,
             Step::Create(spec) => self.admit(&world, &spec).await?,
             Step::Run(task) => self.attempt(&world, &task).await?,
             Step::Rest { report, until } => {
@@ -162,6 +159,18 @@ impl Worker {
             }
             Step::Done => self.rest(Duration::MAX).await,
         }
+        Ok(())
+    }
+
+    async fn observe(&mut self, world: &World, release: ReleaseRef) -> Result<(), Error> {
+        let observed = self.context.backend.observe(&release).await;
+        if let Err(error) = &observed
+            && !error.is_transient()
+        {
+            let report = Report::invalid(format!("cannot read release {release}: {error}"));
+            self.writer.publish(world, &report).await?;
+        }
+        Arc::make_mut(&mut self.releases).insert(release, observed?);
         Ok(())
     }
 
