@@ -201,7 +201,8 @@ pub fn install_log(logging: &Logging, printer: &Printer) {
         (_, _) => "trace",
     };
     // The Kubernetes client logs whole responses that it cannot parse, Secrets included.
-    let level = format!("{level},kube_client=off");
+    // The operator logs failed requests and watches itself.
+    let level = format!("{level},kube_client=off,kube_runtime=off");
     let bars = printer.bars.clone();
     let log = tracing_subscriber::fmt()
         .with_env_filter(tracing_subscriber::EnvFilter::new(level))
