@@ -75,9 +75,7 @@ where
     let stream = watcher::watcher(Api::all_with(client.clone(), &resource), config);
     let events = stream.filter_map(move |event| {
         let event = event
-            .inspect_err(
-                |error| tracing::warn!(kind = resource.kind, %error, "watch failed; will retry"),
-            )
+            .inspect_err(|error| log_failure(&resource.kind, error))
             .ok();
         async move {
             if event.is_none() {
@@ -87,6 +85,20 @@ where
         }
     });
     events.boxed()
+}
+
+fn log_failure(kind: &str, error: &watcher::Error) {
+    use watcher::Error::{InitialListFailed, WatchError, WatchFailed, WatchStartFailed};
+    let error = match error {
+        // The server has compacted its history; the watch lists again.
+        WatchError(status) if status.code == 410 => return,
+        WatchError(status)
+        | InitialListFailed(kube::Error::Api(status))
+        | WatchStartFailed(kube::Error::Api(status))
+        | WatchFailed(kube::Error::Api(status)) => status.message.clone(),
+        other => other.to_string(),
+    };
+    tracing::warn!(kind, error, "watch failed; will retry");
 }
 
 /// Passes every state of every object to `store`. Drops `loading` after the first full list.
