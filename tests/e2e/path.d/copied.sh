@@ -43,7 +43,7 @@ mended() {
     cat said
     grep 'quarantined: ' said
     secure -u 'alice:password of alice' -o page.html "https://$at/"
-    grep -o 'are not served until they are brought again' page.html
+    grep -o '3 blobs or manifests that are damaged or missing' page.html
     send_one lab/late v1 late
     on kubepkg mirror check --store /srv/mirror
     pulled acknowledged/late
