@@ -137,7 +137,7 @@ pub fn run(arguments: Arguments, printer: &Printer) -> anyhow::Result<()> {
 
 fn not_sound(arguments: &Arguments, checked: &Checked, open: usize) -> CommandError {
     let what = format!(
-        "{} not as it should be",
+        "{} missing, damaged or inconsistent",
         count(open, "file is", "files are")
     );
     let error = CommandError::failed(what).at(arguments.store.display());

@@ -140,13 +140,15 @@ fn a_backup_can_be_served_and_grows() {
     let scratch = &publisher.scratch;
     mirror(scratch, "backup", &["copy"])
         .ok()
-        .says("as of commit 1")
-        .says("no damage found");
+        .says("as of commit 1");
     let again = mirror(scratch, "backup", &["copy", "-o", "json"])
         .ok()
         .json();
     assert_eq!(again["copied"]["files"], 0);
-    scratch.run(&["mirror", "check", "--store", "copy"]).ok();
+    scratch
+        .run(&["mirror", "check", "--store", "copy"])
+        .ok()
+        .says("no damage found");
     // what stays behind is said, or somebody finds it out when it is needed
     scratch.write("m/users", "");
     mirror(scratch, "backup", &["copy"])
