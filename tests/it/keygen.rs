@@ -164,7 +164,7 @@ fn a_key_encrypted_by_openssl_signs() {
         ])
         .fails(2, "a passphrase is needed")
         .says("KUBEPKG_KEY_PASSPHRASE_FILE=FILE");
-    let wrong = passphrase(&scratch, "correct horse ");
+    let wrong = passphrase(&scratch, "wrong horse");
     std::fs::set_permissions(&wrong, std::fs::Permissions::from_mode(0o644)).unwrap();
     scratch
         .run_with(
