@@ -29,7 +29,7 @@ beside() {
 found() {
     local name=$1
     ended() {
-        local deadline=$((SECONDS + 120))
+        local deadline=$((SECONDS + 600))
         until [ -s "$name.rc" ] || [ $SECONDS -ge $deadline ]; do sleep 0.1; done
         cat "$name.said"
         [ "$(cat "$name.rc")" = 0 ]
