@@ -29,8 +29,9 @@ impl ApiError {
         self.code == Some(409)
     }
 
+    /// Includes 403, which a starting API server answers until it has loaded the RBAC rules.
     pub fn is_transient(&self) -> bool {
-        matches!(self.code, None | Some(401 | 408 | 409 | 429 | 500..))
+        matches!(self.code, None | Some(401 | 403 | 408 | 409 | 429 | 500..))
     }
 }
 

@@ -120,7 +120,11 @@ impl Lease {
             object["spec"]["renewTime"] = now().into();
             match self.api.replace(&self.path(), &object).await {
                 Ok(object) => return Ok(Term { object, since }),
-                Err(error) if error.is_conflict() => object = self.confirm().await?,
+                Err(error) if error.is_conflict() => match self.confirm().await {
+                    Ok(current) => object = current,
+                    Err(Error::Api(_)) => sleep(RETRY).await,
+                    Err(lost) => return Err(lost),
+                },
                 Err(error) => {
                     tracing::warn!(%error, "failed to renew the Lease; will retry");
                     sleep(RETRY).await;

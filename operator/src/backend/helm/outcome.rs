@@ -17,6 +17,14 @@ const TRANSIENT: &[&str] = &[
     "apiserver is shutting down",
     "etcdserver: leader changed",
     "etcdserver: request timed out",
+    "http2: client connection lost",
+    "when reading response body",
+    // An API server that has just started refuses requests until its caches are filled.
+    "forbidden: User \"",
+    "not yet ready to handle request",
+    "before all known HTTP paths have been installed",
+    "the server is currently unable to handle the request",
+    "the server has asked for the client to provide credentials",
 ];
 
 /// `output` is the redacted form of the outcome's standard error.
@@ -100,6 +108,12 @@ mod tests {
         assert!(
             !error(r#"Error: Post "https://webhook.test/": connection refused"#).is_transient()
         );
+    }
+
+    #[test]
+    fn an_rbac_refusal_is_transient_but_a_quota_is_not() {
+        assert!(error(r#"Error: jobs "a" is forbidden: User "b" cannot get"#).is_transient());
+        assert!(!error(r#"Error: jobs "a" is forbidden: exceeded quota"#).is_transient());
     }
 
     #[test]
