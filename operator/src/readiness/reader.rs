@@ -14,6 +14,8 @@ use super::{ObjectRef, group, items, text};
 /// A hanging connection must not hold a poll past its deadline for long.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 
+const READYZ: &str = "/readyz";
+
 /// Enough pods or events to find a cause among them.
 const LIST_LIMIT: u32 = 100;
 
@@ -111,10 +113,23 @@ impl Reader {
         }))
     }
 
+    /// The status code does not say who is at fault: a starting API server answers 403 or 503, and
+    /// a package's broken conversion webhook causes a 500 or a timeout. `/readyz` tells them apart.
     async fn get(&self, path: &str) -> Result<Option<Value>, ReadError> {
+        if let Ok(found) = self.get_once(path).await {
+            return Ok(found);
+        }
+        self.get_once(READYZ)
+            .await
+            .map_err(ReadError::Unreachable)?;
+        // The server may have become ready only just now.
+        self.get_once(path).await.map_err(ReadError::Refused)
+    }
+
+    async fn get_once(&self, path: &str) -> Result<Option<Value>, String> {
         let request = http::Request::get(path)
             .body(Vec::new().into())
-            .map_err(|error| ReadError::Refused(error.to_string()))?;
+            .map_err(|error| error.to_string())?;
         let exchange = async {
             let response = self.client.send(request).await?;
             kube::Result::<_>::Ok((
@@ -124,18 +139,35 @@ impl Reader {
         };
         let (status, body) = tokio::time::timeout(REQUEST_TIMEOUT, exchange)
             .await
-            .map_err(|_| ReadError::Unreachable("timed out".to_owned()))?
-            .map_err(|error| ReadError::Unreachable(shown(&error.to_string())))?;
+            .map_err(|_| "the request timed out".to_owned())?
+            .map_err(|error| shown(&error.to_string()))?;
         let body: Value = serde_json::from_slice(&body).unwrap_or_default();
-        let message = || shown(&format!("{status} {}", text(&body["message"])));
         match status {
-            StatusCode::OK if body.is_object() => Ok(Some(body)),
+            StatusCode::OK if body.is_object() || path == READYZ => Ok(Some(body)),
             StatusCode::NOT_FOUND => Ok(None),
-            StatusCode::UNAUTHORIZED | StatusCode::TOO_MANY_REQUESTS => {
-                Err(ReadError::Unreachable(message()))
-            }
-            // Even a 5xx can be the package's fault: a broken conversion webhook or APIService.
-            _ => Err(ReadError::Refused(message())),
+            _ => Err(shown(&format!("{status} {}", text(&body["message"])))),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use kubepkg_test_support::{Fault, Upstream};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_failed_read_counts_only_while_the_api_server_is_ready() {
+        let server = Upstream::start();
+        server.put_file(READYZ, "ok");
+        server.put_file("/object", "{}");
+        server.fault(READYZ, Fault::Status(500), 1);
+        server.fault("/object", Fault::Status(403), 4);
+        let config = kube::Config::new(server.url("/").parse().unwrap());
+        let reader = Reader::new(config.try_into().unwrap());
+        let read = || reader.get("/object");
+        assert!(matches!(read().await, Err(ReadError::Unreachable(_))));
+        assert!(matches!(read().await, Err(ReadError::Refused(_))));
+        assert!(matches!(read().await, Ok(Some(_))));
     }
 }
