@@ -19,6 +19,9 @@ pub struct PackageRevisionSpec {
     /// The variant of the package.
     #[serde(skip_serializing_if = "is_default")]
     pub variant: String,
+    /// The variant that requiring packages last asked for. It stays when they go.
+    #[serde(skip_serializing_if = "is_default")]
+    pub inherited_variant: String,
     /// Whether going back from this version loses no data.
     #[serde(skip_serializing_if = "is_default")]
     pub rollback_safe: bool,
@@ -49,6 +52,9 @@ pub struct PackageRevisionSpec {
     /// Releases of earlier revisions that this one uninstalls, in that order.
     #[serde(skip_serializing_if = "is_default")]
     pub removes: Vec<RevisionComponent>,
+    /// The releases that were taken over, as `namespace/name`. No rollback uninstalls them.
+    #[serde(skip_serializing_if = "is_default")]
+    pub adopted: Vec<String>,
     /// A copy of the PackageSource, without images, permissions and other variants.
     #[serde(skip_serializing_if = "is_default")]
     pub source: PackageSourceSpec,

@@ -1,10 +1,11 @@
 //! Performing the tasks of the plan with the chart store, the backend and the readiness poller.
 
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use super::{Context, Error, namespaces};
 use crate::api::{Kind, PackageRevision};
+use crate::backend::redact::redact;
 use crate::backend::{self, Component, StageLog, UpgradeCrds};
 use crate::charts::{Archive, ChartError};
 use crate::plan::task::{Action, Product, Setback, Task};
@@ -139,6 +140,7 @@ async fn apply(
         digest: archive.digest,
         values: values.into(),
         public_values: layers.public.into(),
+        values_digest: task.component.values_digest.clone(),
         mark: spec.mark(),
         labels: install
             .privileged
@@ -185,9 +187,24 @@ async fn check(context: &Context, task: &Task, checks: &mut Option<Checks>) -> R
         .map_err(Setback::Unavailable)?
     {
         Health::Ready => Ok(()),
-        Health::Progressing(message) => Err(Setback::NotReady(message)),
-        Health::Failed(message) => Err(Setback::Failed(message)),
+        Health::Progressing(message) => {
+            Err(Setback::NotReady(redacted(context, task, &message).await?))
+        }
+        Health::Failed(message) => Err(Setback::Failed(redacted(context, task, &message).await?)),
     }
+}
+
+/// Conditions and events of a release's objects can quote its values.
+async fn redacted(context: &Context, task: &Task, message: &str) -> Result<String> {
+    let layers = stored_values(context, &task.revision)
+        .await?
+        .remove(&task.component.name)
+        .unwrap_or_default();
+    Ok(redact(
+        message,
+        &json!([layers.platform, layers.package]),
+        &json!([null, layers.public]),
+    ))
 }
 
 impl From<backend::Error> for Setback {

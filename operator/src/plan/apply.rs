@@ -27,9 +27,12 @@ pub(super) fn next(
     let spec = &revision.spec;
     let uninstall = |component| stage(world, revision, component, Action::Uninstall);
     // The old release of a moved component would clash with the new one over cluster-scoped
-    // objects. A rollback first removes what the upgrade added.
+    // objects, and so would one whose CRDs move.
+    // A rollback first removes what the upgrade added.
     let goes_first = |old: &&RevisionComponent| {
-        spec.restored_from.is_some() || spec.components.iter().any(|c| c.name == old.name)
+        spec.restored_from.is_some()
+            || spec.components.iter().any(|c| c.name == old.name)
+            || crds::owned(world).any(|name| world.crds[name].release == Some(old.location()))
     };
     hooks(world, revision)
         .or_else(|| crds::hand_over(world, revision))

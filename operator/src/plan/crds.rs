@@ -89,7 +89,20 @@ pub(super) fn claim_late(world: &World, revision: &PackageRevision) -> Option<St
 
 /// Whether a CRD that was handed over still carries the name of another release.
 pub(super) fn needs_takeover(world: &World, revision: &PackageRevision) -> bool {
-    owned(world).any(|name| other_release(revision, &world.crds[name]).is_some())
+    owned(world).any(|name| {
+        let crd = &world.crds[name];
+        // A CRD that no chart renders keeps the other name for ever, so this is limited to the
+        // revision that gains the CRD or moves it between its own releases.
+        let gained = world
+            .current()
+            .is_none_or(|current| !current.spec.source.crds.contains(name));
+        let moved = revision
+            .spec
+            .removes
+            .iter()
+            .any(|old| crd.release == Some(old.location()));
+        (gained || moved) && other_release(revision, crd).is_some()
+    })
 }
 
 /// The release that last applied a CRD, unless it is one of the revision's own.

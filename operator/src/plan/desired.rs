@@ -43,6 +43,9 @@ pub(super) fn desired(world: &World) -> Result<Desired, Report> {
         package: package.name().to_owned(),
         version: source.version.clone(),
         variant: variant.to_owned(),
+        inherited_variant: values::inherited_variant(world)
+            .unwrap_or_default()
+            .to_owned(),
         rollback_safe: source
             .rollback
             .as_ref()

@@ -8,7 +8,7 @@ use kubepkg_core::resolve::state::State;
 use kubepkg_core::select::UNVERSIONED;
 use kubepkg_core::version::Version;
 
-use super::{Report, Step, source, values};
+use super::{Report, Step, rollback, source, values};
 use crate::api::{Downgrade, PackageRevisionSpec, PackageSourceSpec, Reason, keys};
 use crate::readiness;
 use crate::world::World;
@@ -94,13 +94,17 @@ pub(super) fn conflicts(world: &World, spec: &PackageSourceSpec) -> Result<(), R
 
 pub(super) fn downgrade(world: &World, spec: &PackageSourceSpec) -> Result<(), Report> {
     let parse = |text: &str| Version::parse(text).ok().filter(|_| text != UNVERSIONED);
+    // An upgrade that failed may still have migrated data.
+    let ran = rollback::point_of_no_return(world)
+        .into_iter()
+        .chain(world.current().map(|current| &**current));
     if world.package.spec.downgrade == Downgrade::Deny
-        && let Some(current) = world.current()
+        && let Some(current) = ran.max_by_key(|revision| parse(&revision.spec.version))
         && let (Some(from), Some(to)) = (parse(&current.spec.version), parse(&spec.version))
         && to.semver().cmp_precedence(from.semver()).is_lt()
     {
         let message = format!(
-            "version {} is lower than the running version {}; set spec.downgrade to Allow to apply it",
+            "version {} is lower than version {}, which has already run; set spec.downgrade to Allow to apply it",
             spec.version, current.spec.version
         );
         return Err(Report::new(Reason::DowngradeDenied, message));

@@ -30,7 +30,25 @@ pub(super) fn append(world: &World, mut spec: PackageRevisionSpec) -> Step {
         .filter(|component| seen.insert(component.location()))
         .cloned()
         .collect();
+
+    let foreign = spec.components.iter().filter(|component| {
+matches!(world.releases.get(&component.release(world.name())), Some(Some(found)) if found.package.is_none())
+});
+    let all: BTreeSet<_> = foreign
+        .map(RevisionComponent::location)
+        .chain(adopted(world))
+        .collect();
+    spec.adopted = all.into_iter().collect();
     Step::Create(Box::new(spec))
+}
+
+/// The releases that the package took over and still has.
+pub(super) fn adopted(world: &World) -> impl Iterator<Item = String> {
+    world.newest().into_iter().flat_map(|newest| {
+        inventory(newest)
+            .map(RevisionComponent::location)
+            .filter(|release| newest.spec.adopted.contains(release))
+    })
 }
 
 /// Every release that can exist while `revision` is the newest, in the order of removal. Each

@@ -79,9 +79,6 @@ pub(super) fn automatic_target(world: &World) -> Result<&PackageRevision, String
     if world.package.spec.upgrade.atomic == Some(false) {
         return Err("spec.upgrade.atomic is false".to_owned());
     }
-    if world.package.has_flag(keys::ADOPT) {
-        return Err("that could uninstall a release that is being adopted".to_owned());
-    }
     if let Some(revision) = point_of_no_return(world) {
         return Err(format!(
             "version {} does not declare rollback as safe, so fix forward",
@@ -123,6 +120,18 @@ fn restorable<'r>(
             target.number()
         ));
     }
+    let restored = |release: &String| {
+        target
+            .spec
+            .components
+            .iter()
+            .any(|c| c.location() == *release)
+    };
+    if let Some(release) = history::adopted(world).find(|release| !restored(release)) {
+        return Err(format!(
+            "that would uninstall the adopted release {release}"
+        ));
+    }
     gate::conflicts(world, source)
         .and_then(|()| crds::check(world, source))
         .map_err(|report| report.message)?;
@@ -138,6 +147,7 @@ fn restoring(target: &PackageRevision, answered: &PackageRevisionSpec) -> Packag
         desired_digest: answered.desired_digest.clone(),
         package_generation: answered.package_generation,
         attempt: answered.attempt,
+        inherited_variant: answered.inherited_variant.clone(),
         ..target.spec.clone()
     }
 }

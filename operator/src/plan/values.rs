@@ -115,13 +115,22 @@ fn requirers(world: &World) -> impl Iterator<Item = (&str, &Requirement)> {
 
 /// The Package's own variant, else the one that requiring packages ask for.
 pub(super) fn variant(world: &World) -> &str {
+    match world.package.spec.variant.as_str() {
+        "" => inherited_variant(world).unwrap_or(DEFAULT_VARIANT),
+        own => own,
+    }
+}
+
+/// The variant that requiring packages ask for, or last asked for. Falling back to the default
+/// when a meta package is deleted would uninstall components of its members.
+pub(super) fn inherited_variant(world: &World) -> Option<&str> {
     let asked = requirers(world).map(|(_, requirement)| requirement.variant.as_str());
-    let mut variants = [world.package.spec.variant.as_str()]
-        .into_iter()
-        .chain(asked);
-    variants
+    let earlier = world
+        .newest()
+        .filter(|_| world.package.spec.variant.is_empty());
+    asked
+        .chain(earlier.map(|revision| revision.spec.inherited_variant.as_str()))
         .find(|name| !name.is_empty())
-        .unwrap_or(DEFAULT_VARIANT)
 }
 
 /// The digest of the values that `requirements` pass to `package`, if they pass any.

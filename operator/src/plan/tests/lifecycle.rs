@@ -81,6 +81,8 @@ fn an_unsafe_version_is_not_left_through_a_safe_one() {
         c.install("app", source("3", &["a:broken"]));
         c.wait(30);
         c.assert_reports("app", Reason::UpgradeFailed, "version 2 does not declare");
+        c.install("app", source("1", &["a"]));
+        c.assert_reports("app", Reason::DowngradeDenied, "than version 2");
         c.assert_ran("a 1, a 2, a 3, a 3");
     });
 }

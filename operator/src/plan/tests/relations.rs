@@ -184,7 +184,38 @@ fn a_failed_upgrade_does_not_uninstall_what_it_adopted() {
 
         c.install("app", source("2", &["db", "app:broken"]));
         c.annotate("app", keys::ADOPT, "true");
-        c.assert_reports("app", Reason::UpgradeFailed, "being adopted");
+        c.annotate("app", keys::ADOPT, "false");
+        c.annotate("app", keys::ROLLBACK_TO, "1");
+        c.assert_reports("app", Reason::UpgradeFailed, "adopted release apps/db");
         c.assert_ran("app 1, db 2, app 2");
+    });
+}
+
+#[test]
+fn a_member_keeps_its_variant_when_the_meta_package_goes() {
+    with_crashes(|c| {
+        let mut member = source("1", &["db"]);
+        member["variants"][0]["name"] = json!("large");
+        c.put("db", member);
+        c.install(
+            "meta",
+            requiring(
+                source("1", &[]),
+                json!({"package": "db", "variant": "large"}),
+            ),
+        );
+        c.delete("meta");
+        c.assert_ready("db");
+        c.assert_ran("db 1");
+    });
+}
+
+#[test]
+fn a_crd_follows_a_renamed_component() {
+    with_crashes(|c| {
+        c.install("app", with_crd(source("1", &["old"])));
+        c.install("app", with_crd(source("2", &["new"])));
+        c.assert_ready("app");
+        c.assert_ran("old 1, remove old, new 2");
     });
 }
