@@ -2245,6 +2245,11 @@ spec:
           spec:
             description: What the revision applies.
             properties:
+              adopted:
+                description: Releases that were taken over, as namespace/name. A rollback keeps them.
+                items:
+                  type: string
+                type: array
               attempt:
                 description: Counts the attempts at that state, from 1.
                 format: int32
@@ -2314,6 +2319,9 @@ spec:
                   - namespace
                   type: object
                 type: array
+              inheritedVariant:
+                description: The variant that requiring packages last asked for. It stays when they go.
+                type: string
               package:
                 description: The name of the package.
                 minLength: 1
@@ -2529,6 +2537,11 @@ spec:
           spec:
             description: What the revision applies.
             properties:
+              adopted:
+                description: Releases that were taken over, as namespace/name. A rollback keeps them.
+                items:
+                  type: string
+                type: array
               attempt:
                 description: Counts the attempts at that state, from 1.
                 format: int32
@@ -2598,6 +2611,9 @@ spec:
                   - namespace
                   type: object
                 type: array
+              inheritedVariant:
+                description: The variant that requiring packages last asked for. It stays when they go.
+                type: string
               package:
                 description: The name of the package.
                 minLength: 1
@@ -2813,6 +2829,11 @@ spec:
           spec:
             description: What the revision applies.
             properties:
+              adopted:
+                description: Releases that were taken over, as namespace/name. A rollback keeps them.
+                items:
+                  type: string
+                type: array
               attempt:
                 description: Counts the attempts at that state, from 1.
                 format: int32
@@ -2882,6 +2903,9 @@ spec:
                   - namespace
                   type: object
                 type: array
+              inheritedVariant:
+                description: The variant that requiring packages last asked for. It stays when they go.
+                type: string
               package:
                 description: The name of the package.
                 minLength: 1

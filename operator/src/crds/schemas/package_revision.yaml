@@ -33,6 +33,13 @@ schema:
         variant:
           description: The variant of the package.
           type: string
+        inheritedVariant:
+          description: The variant that requiring packages last asked for. It stays when they go.
+          type: string
+        adopted:
+          description: Releases that were taken over, as namespace/name. A rollback keeps them.
+          type: array
+          items: {type: string}
         rollbackSafe:
           description: Whether going back from this version loses no data.
           type: boolean
