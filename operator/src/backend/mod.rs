@@ -4,7 +4,7 @@
 
 pub mod conformance;
 pub mod helm;
-mod redact;
+pub(crate) mod redact;
 pub(crate) mod rest;
 
 use std::collections::BTreeMap;
@@ -81,6 +81,8 @@ pub struct Component {
     pub digest: Digest,
     /// The merged values.
     pub values: Json,
+    /// Identifies the values. It may become visible, so it must be keyed if they are secret.
+    pub values_digest: String,
     /// Values that readers of the Package can see anyway. All others are redacted from output.
     pub public_values: Json,
     /// Identifies the package revision: `kubepkg:<package>-<n>`.

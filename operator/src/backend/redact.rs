@@ -26,7 +26,7 @@ const SENSITIVE_KEYS: [&str; 7] = [
 ];
 
 /// Replaces in `text` each of `values` that `public` does not have in the same position.
-pub(super) fn redact(text: &str, values: &Json, public: &Json) -> String {
+pub(crate) fn redact(text: &str, values: &Json, public: &Json) -> String {
     let mut secrets = BTreeSet::new();
     collect(values, public, &mut secrets);
     // Mark first: replacing one secret could break up another that overlaps it.

@@ -71,6 +71,7 @@ impl Fixture {
             release: self.release.clone(),
             digest: Digest::sha256(&archive),
             archive: archive.into(),
+            values_digest: Digest::sha256(values.to_string()).to_string(),
             public_values: values.clone(),
             values,
             mark: format!("kubepkg:web-{}", self.marks.fetch_add(1, Ordering::Relaxed)),

@@ -4,6 +4,7 @@
 //! uninstall reads the stored manifest. Both get it before each run. They get it again after the
 //! run, which also covers a person who uses Helm on the release later.
 
+use std::borrow::Cow;
 use std::time::{Duration, Instant};
 
 use kubepkg_helm::manifest::{self, KEEP, RESOURCE_POLICY};
@@ -72,11 +73,15 @@ pub(super) async fn install(
                 name.api_version
             ))
         })?;
-        let apply = replace || api.get_metadata(&location.path).await?.is_none();
-        if apply {
-            api.apply(&location.path, object).await?;
-        }
-        pending.extend((apply && name.is_crd()).then_some(object));
+        // An existing CRD may be just as new, if an earlier call was interrupted.
+        let current = match api.get(&location.path).await? {
+            Some(live) if !replace => Cow::Owned(live),
+            _ => {
+                api.apply(&location.path, object).await?;
+                Cow::Borrowed(object)
+            }
+        };
+        pending.extend(name.is_crd().then_some(current));
     }
     // Helm finds kinds through discovery, which lags behind a CRD's Established condition.
     let started = Instant::now();

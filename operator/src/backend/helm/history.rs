@@ -41,10 +41,9 @@ pub(super) fn labels(
 }
 
 fn content_label(component: &Component) -> String {
-    let mut content = json!([component.digest.to_string(), component.values]);
-    content.sort_all_objects();
+    let content = format!("{} {}", component.digest, component.values_digest);
     // A label value has at most 63 characters.
-    Digest::sha256(content.to_string()).hex()[..48].to_owned()
+    Digest::sha256(content).hex()[..48].to_owned()
 }
 
 /// One revision of a release.
