@@ -33,8 +33,10 @@ pub struct Operation {
 /// A Helm command.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Action {
-    /// Installs a release, or repeats an install that failed.
+    /// Installs a release.
     Install(Deployment),
+    /// Repeats an install that failed.
+    Reinstall(Deployment),
     /// Upgrades a release.
     Upgrade(Deployment),
     /// Returns to an earlier revision.
@@ -78,6 +80,8 @@ impl Operation {
         command
             .args(self.arguments(namespace, release))
             .current_dir(folder)
+            // A short run wastes CPU on garbage collection. The soft limit bounds the extra memory.
+            .envs([("GOGC", "400"), ("GOMEMLIMIT", "96MiB")])
             .env("KUBECACHEDIR", cache);
         command
     }
@@ -86,7 +90,8 @@ impl Operation {
         let history = format!("--history-max={MAX_HISTORY}");
         let chart = Some(format!("./{CHART_FILE}"));
         let (command, flags, operand): (&[&str], _, _) = match &self.action {
-            Action::Install(deployment) => (&["install", "--replace"], deployment.flags(), chart),
+            Action::Install(deployment) => (&["install"], deployment.flags(), chart),
+            Action::Reinstall(deployment) => (&["install", "--replace"], deployment.flags(), chart),
             // Without --reset-values, empty values would mean "the previous ones".
             Action::Upgrade(deployment) => (
                 &["upgrade", "--reset-values", &history],

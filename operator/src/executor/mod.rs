@@ -24,7 +24,7 @@ pub(crate) use client::Session;
 pub(crate) use protocol::{Outcome, Run};
 pub use server::serve;
 
-/// Helm processes at a time. Each needs about 80 MiB.
+/// Helm processes at a time. Each needs 80 to 140 MiB.
 pub const MAX_RUNS: usize = 8;
 
 /// Why an executor could not start.

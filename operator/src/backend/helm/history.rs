@@ -149,6 +149,13 @@ impl History {
         Ok(History(secrets))
     }
 
+    /// Loads a release that was just installed. A list would scan all Secrets of the namespace.
+    pub async fn load_first(api: &Rest, release: &ReleaseRef) -> Result<History> {
+        let (namespace, name) = (escape(&release.namespace), escape(&release.name));
+        let path = format!("/api/v1/namespaces/{namespace}/secrets/sh.helm.release.v1.{name}.v1");
+        Ok(History(Vec::from_iter(api.get(&path).await?)))
+    }
+
     pub async fn latest(&self) -> Result<Option<Revision>> {
         decode(self.0.last()).await
     }

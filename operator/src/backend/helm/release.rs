@@ -235,8 +235,11 @@ impl<'a> Release<'a> {
         if !install {
             return Ok(Action::Upgrade(deployment("upgrade")));
         }
+        if self.latest.is_none() {
+            return Ok(Action::Install(deployment("install")));
+        }
         self.history.trim(api).await?;
-        Ok(Action::Install(deployment("install")))
+        Ok(Action::Reinstall(deployment("install")))
     }
 
     /// Runs Helm, then reads the records again and settles them, also after a failure.
@@ -274,7 +277,11 @@ impl<'a> Release<'a> {
         );
         log.record(outcome::tool_run(&ended, &output));
 
-        self.history = History::load(&self.backend.api, self.name).await?;
+        let api = &self.backend.api;
+        self.history = match (&run.operation.action, ended.exit_code) {
+            (Action::Install(_), Some(0)) => History::load_first(api, self.name).await?,
+            _ => History::load(api, self.name).await?,
+        };
         self.latest = self.history.latest().await?;
         self.settle().await?;
         outcome::result(&ended, &output, installer.server())
