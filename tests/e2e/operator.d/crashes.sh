@@ -5,22 +5,26 @@
 # stop_at_every_stage ROUND UNSEEN-CHART-MAJOR
 stop_at_every_stage() {
     local round=$1 stage
-    for stage in applied rollback removal; do
+    for stage in applied rollback; do
         put_app "$round-$stage" 1 "$safe"
         put_package "$round-$stage"
     done
+    put_app "$round-removal" 1
+    put_values "$round-removal" "hook: pre-delete, $(waiting_job "$round-removal")"
+    put_hooked "$round-migrating" 1
+    put_package "$round-migrating" "components: {$round-migrating-hook: {values: {$(waiting_job "$round-migrating")}}}"
     put_app "$round-applying" 1
-    put_values "$round-applying" "hook: pre-install, $(waiting_job "$round")"
+    put_values "$round-applying" "hook: pre-install, $(waiting_job "$round-applying")"
     put_source "$round-waiting" 1 "$(component "$round-waiting" 1 "$(ready_when "$round-signal")")"
     put_package "$round-waiting"
     hold "$round-starting" before
     put_app "$round-starting" 1
     put_package "$round-starting"
-    for stage in applied rollback removal; do await_ready "$round-$stage"; done
+    for stage in applied rollback removal migrating; do await_ready "$round-$stage"; done
 
     hold "$round-applied" after
     put_app "$round-applied" 2
-    hold "$round-removal" before
+    put_hooked "$round-migrating" 2
     delete_package "$round-removal"
     # Hold the failing upgrade first, to catch the run that follows it.
     hold "$round-rollback" after
@@ -29,10 +33,11 @@ stop_at_every_stage() {
     hold "$round-rollback" before
     let_go "$round-rollback"
 
-    for stage in starting applied rollback removal; do await_held "$round-$stage"; done
-    eventually test -e "gates/$round.started"
+    for stage in starting applied rollback; do await_held "$round-$stage"; done
+    for stage in applying removal migrating; do eventually test -e "gates/$round-$stage.started"; done
     has_records "$round-applying" '. == ["pending-install"]'
     await_reason "$round-waiting" Progressing "$round-signal"
+    await_reason "$round-migrating" Progressing Job
     await_reason "$round-removal" Uninstalling
 
     kill -STOP "$pid_mirror"
@@ -48,7 +53,7 @@ converges() {
     local round=$1 stage
     kill -CONT "$pid_mirror"
     rm "gates/$round"-*.held
-    touch "gates/$round.open"
+    touch "gates/$round"-{applying,removal,migrating}.open
     signal "$round-signal" True
 
     for stage in fetching starting applying waiting; do
@@ -63,6 +68,9 @@ converges() {
     await_ready "$round-applied" 2
     eventually has_history "$round-applied" '1 Superseded, 2 Applied'
     has_records "$round-applied" '. == ["superseded", "deployed"]'
+
+    await_ready "$round-migrating" 2
+    equal "$(cat "gates/$round-migrating.started")" run
 
     await_reason "$round-rollback" UpgradeRolledBack
     eventually has_history "$round-rollback" '1 Superseded, 2 Failed, 3 Applied from 1'
@@ -80,7 +88,7 @@ kill_helm() { cat gates/helm-{starting,applying,applied,rollback,removal}.pid | 
 await_checks
 unseen=4
 for victim in nothing operator executor helm; do
-    must 'seven packages stop at seven stages' traced stop_at_every_stage "$victim" "$unseen"
+    must 'eight packages stop at eight stages' traced stop_at_every_stage "$victim" "$unseen"
     "kill_$victim"
     check "they all converge after kill -9 of: $victim" traced converges "$victim" "$unseen"
     unseen=$((unseen + 1))

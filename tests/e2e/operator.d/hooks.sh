@@ -1,9 +1,6 @@
 # shellcheck shell=bash
 # Components with `phase: PreUpgrade`.
 
-# put_hooked NAME MAJOR
-put_hooked() { put_source "$1" "$2" "$(component "$1" "$2"), $(component "$1-hook" "$2" 'phase: PreUpgrade')" "$safe"; }
-
 hook_runs_first() {
     local hook
     hook="migrated-hook: {values: {$(waiting_job migrated)}}"

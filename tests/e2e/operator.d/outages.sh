@@ -73,8 +73,7 @@ work_continues() {
     eventually put_package newcomer
     local name
     for name in survivor cut-off midway newcomer; do
-        # A server that has just started refuses watches until its caches are filled.
-        eventually has_condition "$name" Ready
+        await_ready "$name"
         has_history "$name" '1 Applied'
     done
 }

@@ -88,5 +88,8 @@ meta_packages_shape_members() {
     await_reason member ConflictingRequirements size
     remove rival
     await_ready member
+    remove distro
+    await_ready member 2
+    runs member 1 '.size == null'
 }
 start_check "a meta package sets a member's variant and values; two that disagree conflict" meta_packages_shape_members

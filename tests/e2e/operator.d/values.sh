@@ -13,8 +13,12 @@ values_follow_a_secret() {
     # The API server repeats the invalid name, so Helm prints the password.
     put_secret private-values "${refused/Not_A_Name/$password}"
     await_reason private UpgradeFailed invalid
+    # So may a controller, in the status of an object.
+    put_secret private-values "objects: [{apiVersion: signals.example.com/v1, kind: Widget, metadata: {name: private},
+        status: {conditions: [{type: Stalled, status: \"True\", message: $password}]}}]"
+    await_reason private UpgradeFailed '' '.lastFailure.stage.name == "Ready"'
     put_secret private-values 'greeting: overridden'
-    await_ready private 3
+    await_ready private 4
     runs private 1 '.password == null'
 }
 start_check 'values follow a Secret, and a removed value is gone' values_follow_a_secret

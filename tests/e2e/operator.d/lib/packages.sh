@@ -34,6 +34,9 @@ put_source() {
 # put_app NAME MAJOR [SPEC-MEMBERS [VARIANT-MEMBERS]]: a source with one component of the same name.
 put_app() { put_source "$1" "$2" "$(component "$1" "$2")" "${@:3}"; }
 
+# put_hooked NAME MAJOR: the same with the PreUpgrade hook NAME-hook.
+put_hooked() { put_source "$1" "$2" "$(component "$1" "$2"), $(component "$1-hook" "$2" 'phase: PreUpgrade')" "$safe"; }
+
 # put_package NAME [SPEC-MEMBERS]
 put_package() { put "/apis/$group/v1/packages/$1" "$group/v1" Package "spec: {${2:-}}"; }
 
@@ -63,18 +66,21 @@ expect() {
     api "$1" | jq -en "input | if $2 then true else del(.metadata.managedFields) | halt_error end" >/dev/null
 }
 
-# await_object PATH JQ-CONDITION: watches the object until the condition holds.
+# await_object PATH JQ-CONDITION: waits until the condition holds. The API server may end or refuse
+# a watch at any time.
 await_object() {
-    local events
-    exec {events}< <(api "${1%/*}?watch&fieldSelector=metadata.name=${1##*/}" --no-buffer --max-time "$patience" 2>/dev/null || true)
-    # Outside an array, the `try` of jq 1.6 would also catch the early exit of `first`.
-    jq -en "first(inputs.object | select([try ($2)][0]))" <&"$events" >/dev/null || {
-        echo "timed out waiting for $1: $2"
+    eventually watch_until "$@" || {
         api "$1" | jq -c .status
         return 1
     }
+}
+
+watch_until() {
+    local events
+    exec {events}< <(exec 2>/dev/null && api "${1%/*}?watch&fieldSelector=metadata.name=${1##*/}" --no-buffer)
+    # Outside an array, the `try` of jq 1.6 would also catch the early exit of `first`.
+    [ "$(jq -n "first(inputs.object | select([try ($2)][0])) | true" <&"$events")" = true ] || return 1
     pkill --parent $! || true
-    exec {events}<&-
 }
 
 # await_reason PACKAGE REASON [MESSAGE-PATTERN [STATUS-CONDITION]]
@@ -125,8 +131,8 @@ serves() {
         equal "$(curl -fsS --max-time 5 "http://$address:8080/version")" "$2.0.0"
 }
 
-# waiting_job NAME: values for a Job that creates gates/NAME.started and waits for gates/NAME.open.
-waiting_job() { echo "gates: $WORK/gates, job: \"echo >/gates/$1.started; until [ -e /gates/$1.open ]; do sleep 0.3; done\""; }
+# waiting_job NAME: values for a Job that appends to gates/NAME.started and waits for gates/NAME.open.
+waiting_job() { echo "gates: $WORK/gates, job: \"echo run >>/gates/$1.started; until [ -e /gates/$1.open ]; do sleep 0.3; done\""; }
 
 # Signals are objects whose condition a check sets, as another controller would.
 signals=/apis/signals.example.com/v1/widgets
