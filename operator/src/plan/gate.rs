@@ -16,6 +16,9 @@ use crate::world::World;
 /// Releases are not watched, so one that is in the way is read again after this time.
 const RELEASE_RECHECK: SignedDuration = SignedDuration::from_secs(30);
 
+/// Kinds whose data does not follow a release to another name or namespace.
+const KINDS_WITH_DATA: [&str; 2] = ["PersistentVolumeClaim", "StatefulSet"];
+
 /// What a requirement is needed for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Purpose {
@@ -136,6 +139,32 @@ pub(super) fn configuration(world: &World, spec: &PackageRevisionSpec) -> Result
     spec.releases().try_for_each(|component| {
         readiness::validate(&spec.install(&component.name))
             .map_err(|problem| Report::invalid(format!("component {}: {problem}", component.name)))
+    })
+}
+
+/// Blocks if `spec` moves a release that holds data. A move uninstalls the old release, and no
+/// rollback brings its volumes back.
+pub(super) fn moves(world: &World, spec: &PackageRevisionSpec) -> Option<Step> {
+    world.current()?.spec.components.iter().find_map(|old| {
+        let new = spec.components.iter().find(|new| new.name == old.name)?;
+        if new.location() == old.location() {
+            return None;
+        }
+        let release = old.release(world.name());
+        let Some(observed) = world.releases.get(&release) else {
+            return Some(Step::Observe(release));
+        };
+        let mut objects = observed.as_ref()?.objects.iter();
+        let data = objects.find(|object| KINDS_WITH_DATA.contains(&object.kind.as_str()))?;
+        let message = format!(
+            "moving release {release} to {} would delete its {} {}; keep it with namespace and \
+             releaseName in spec.components.{}, or first remove it there with enabled: false",
+            new.location(),
+            data.kind,
+            data.name,
+            old.name
+        );
+        Some(Report::invalid(message).into())
     })
 }
 

@@ -32,8 +32,9 @@ pub(super) fn append(world: &World, mut spec: PackageRevisionSpec) -> Step {
         .collect();
 
     let foreign = spec.components.iter().filter(|component| {
-matches!(world.releases.get(&component.release(world.name())), Some(Some(found)) if found.package.is_none())
-});
+        let observed = world.releases.get(&component.release(world.name()));
+        matches!(observed, Some(Some(found)) if found.package.is_none())
+    });
     let all: BTreeSet<_> = foreign
         .map(RevisionComponent::location)
         .chain(adopted(world))

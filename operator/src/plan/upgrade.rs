@@ -44,7 +44,9 @@ fn start(world: &World, desired: &Desired, attempt: u32) -> Step {
     }
     match check(world, &spec) {
         Err(report) => report.into(),
-        Ok(()) => gate::releases(world, &spec).unwrap_or_else(|| history::append(world, spec)),
+        Ok(()) => gate::releases(world, &spec)
+            .or_else(|| gate::moves(world, &spec))
+            .unwrap_or_else(|| history::append(world, spec)),
     }
 }
 

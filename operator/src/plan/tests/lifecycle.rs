@@ -55,6 +55,33 @@ fn a_moved_release_goes_first_and_a_dropped_one_last() {
 }
 
 #[test]
+fn a_release_with_volumes_moves_only_after_it_was_disabled() {
+    with_crashes(|c| {
+        c.install("app", source("1", &["db"]));
+        for release in c.releases.values_mut() {
+            release.objects.push(crate::backend::ObjectRef {
+                api_version: "v1".to_owned(),
+                kind: "PersistentVolumeClaim".to_owned(),
+                name: "data".to_owned(),
+                namespace: Default::default(),
+            });
+        }
+        let settings =
+            |enabled| json!({"components": {"db": {"releaseName": "z", "enabled": enabled}}});
+        c.configure("app", settings(true));
+        c.assert_reports(
+            "app",
+            Reason::InvalidConfiguration,
+            "PersistentVolumeClaim data",
+        );
+        c.assert_ran("db 1");
+        c.configure("app", settings(false));
+        c.configure("app", settings(true));
+        c.assert_ran("remove db, z 1");
+    });
+}
+
+#[test]
 fn a_failed_upgrade_restores_only_what_it_changed() {
     with_crashes(|c| {
         c.install("app", source("1", &["a", "b", "c"]));
