@@ -31,6 +31,16 @@ pub trait Backend: Send + Sync {
     /// Reads the newest revision of a release, or `None` if there is no release.
     async fn observe(&self, release: &ReleaseRef) -> Result<Option<Observed>>;
 
+    /// Reads the revision that `apply` returned if it is still deployed, else the newest one.
+    /// A backend overrides this if knowing the number saves it a search.
+    async fn observe_applied(
+        &self,
+        release: &ReleaseRef,
+        _applied: BackendRevision,
+    ) -> Result<Option<Observed>> {
+        self.observe(release).await
+    }
+
     /// Installs or upgrades a release in an existing namespace, unless it is already deployed with
     /// this mark and content.
     ///

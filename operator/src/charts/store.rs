@@ -10,6 +10,7 @@ use kube::api::{DeleteParams, ObjectMeta, Patch, PatchParams, PostParams};
 use kubepkg_core::Digest;
 use kubepkg_core::chart::MAX_ARCHIVE;
 use serde_json::json;
+use tokio::sync::Mutex;
 
 use super::{Archive, ChartError};
 
@@ -21,11 +22,21 @@ const KEY: &str = "chart.tgz";
 /// Labels each part with the start of the archive's digest.
 const LABEL: &str = "kubepkg.dev/chart";
 
-pub(super) struct Store(Api<ConfigMap>);
+pub(super) struct Store {
+    api: Api<ConfigMap>,
+    /// Owners that wait to be added to a chart. One write adds them all: concurrent patches of a
+    /// ConfigMap would make the API server retry each of them against the others.
+    waiting: Mutex<Vec<(Digest, OwnerReference)>>,
+    writer: Mutex<()>,
+}
 
 impl Store {
     pub fn new(client: kube::Client, namespace: &str) -> Store {
-        Store(Api::namespaced(client, namespace))
+        Store {
+            api: Api::namespaced(client, namespace),
+            waiting: Mutex::default(),
+            writer: Mutex::default(),
+        }
     }
 
     /// Returns `None` if a part is missing or damaged.
@@ -33,7 +44,7 @@ impl Store {
         let mut bytes = Vec::new();
         for number in 0..=MAX_ARCHIVE / PART_SIZE as u64 {
             let name = part_name(digest, number);
-            let part = self.0.get_opt(&name).await.map_err(|error| {
+            let part = self.api.get_opt(&name).await.map_err(|error| {
                 ChartError::cluster(&format!("cannot read ConfigMap {name}"), &error)
             })?;
             let data = part.as_ref().and_then(content).unwrap_or_default();
@@ -55,9 +66,33 @@ impl Store {
             block_owner_deletion: None,
             ..owner.clone()
         };
+        let entry = (archive.digest, owner);
+        let mut waiting = self.waiting.lock().await;
+        if !waiting.contains(&entry) {
+            waiting.push(entry.clone());
+        }
+        drop(waiting);
+
+        let _writer = self.writer.lock().await;
+        let mut batch = self.waiting.lock().await.clone();
+        if !batch.contains(&entry) {
+            // An earlier writer has added this owner.
+            return Ok(());
+        }
+        batch.retain(|(digest, _)| *digest == archive.digest);
+        let owners: Vec<_> = batch.iter().map(|(_, owner)| owner.clone()).collect();
+        self.write(archive, &owners).await?;
+        self.waiting
+            .lock()
+            .await
+            .retain(|entry| !batch.contains(entry));
+        Ok(())
+    }
+
+    async fn write(&self, archive: &Archive, owners: &[OwnerReference]) -> Result<(), ChartError> {
         for (number, data) in (0..).zip(archive.bytes.chunks(PART_SIZE)) {
             let name = part_name(&archive.digest, number);
-            self.put_part(&name, &archive.digest, data, &owner)
+            self.put_part(&name, &archive.digest, data, owners)
                 .await
                 .map_err(|error| {
                     ChartError::cluster(
@@ -74,43 +109,43 @@ impl Store {
         name: &str,
         digest: &Digest,
         data: &[u8],
-        owner: &OwnerReference,
+        owners: &[OwnerReference],
     ) -> kube::Result<()> {
-        let owners = match self.add_owner(name, owner).await {
+        let owner_references = match self.add_owners(name, owners).await {
             Ok(part) if content(&part) == Some(data) => return Ok(()),
             Ok(damaged) => {
                 tracing::warn!(name, "replacing a damaged chart ConfigMap");
-                self.0.delete(name, &DeleteParams::default()).await?;
+                self.api.delete(name, &DeleteParams::default()).await?;
                 damaged.metadata.owner_references
             }
-            Err(kube::Error::Api(status)) if status.is_not_found() => Some(vec![owner.clone()]),
+            Err(kube::Error::Api(status)) if status.is_not_found() => Some(owners.to_vec()),
             Err(error) => return Err(error),
         };
         let part = ConfigMap {
             metadata: ObjectMeta {
                 name: Some(name.to_owned()),
                 labels: Some([(LABEL.to_owned(), digest.hex()[..12].to_owned())].into()),
-                owner_references: owners,
+                owner_references,
                 ..ObjectMeta::default()
             },
             immutable: Some(true),
             binary_data: Some([(KEY.to_owned(), ByteString(data.to_vec()))].into()),
             data: None,
         };
-        match self.0.create(&PostParams::default(), &part).await {
-            // Another package has just stored the same chart.
+        match self.api.create(&PostParams::default(), &part).await {
+            // A cancelled request has stored the chart after all.
             Err(kube::Error::Api(status)) if status.is_already_exists() => {
-                self.add_owner(name, owner).await.map(drop)
+                self.add_owners(name, owners).await.map(drop)
             }
             created => created.map(drop),
         }
     }
 
     /// A strategic merge matches owners by UID, so concurrent and repeated calls are safe.
-    async fn add_owner(&self, name: &str, owner: &OwnerReference) -> kube::Result<ConfigMap> {
+    async fn add_owners(&self, name: &str, owners: &[OwnerReference]) -> kube::Result<ConfigMap> {
         // `[{}]` clears the managed fields, which would repeat every owner.
-        let patch = json!({"metadata": {"ownerReferences": [owner], "managedFields": [{}]}});
-        self.0
+        let patch = json!({"metadata": {"ownerReferences": owners, "managedFields": [{}]}});
+        self.api
             .patch(name, &PatchParams::default(), &Patch::Strategic(patch))
             .await
     }

@@ -170,7 +170,12 @@ async fn check(context: &Context, task: &Task, checks: &mut Option<Checks>) -> R
         None => {
             let spec = &task.revision.spec;
             let release = task.component.release(&spec.package);
-            let observed = context.backend.observe(&release).await?.ok_or_else(|| {
+            let progress = task.revision.progress(&task.component);
+            let observed = match progress.and_then(|progress| progress.backend_revision) {
+                Some(applied) => context.backend.observe_applied(&release, applied).await?,
+                None => context.backend.observe(&release).await?,
+            };
+            let observed = observed.ok_or_else(|| {
                 Setback::Failed(format!("someone uninstalled the release {release}"))
             })?;
             let install = spec.install(&task.component.name);

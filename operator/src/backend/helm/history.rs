@@ -149,10 +149,15 @@ impl History {
         Ok(History(secrets))
     }
 
-    /// Loads a release that was just installed. A list would scan all Secrets of the namespace.
-    pub async fn load_first(api: &Rest, release: &ReleaseRef) -> Result<History> {
+    /// Loads only one revision. A list would scan all Secrets of the namespace.
+    pub async fn load_one(
+        api: &Rest,
+        release: &ReleaseRef,
+        number: BackendRevision,
+    ) -> Result<History> {
         let (namespace, name) = (escape(&release.namespace), escape(&release.name));
-        let path = format!("/api/v1/namespaces/{namespace}/secrets/sh.helm.release.v1.{name}.v1");
+        let path =
+            format!("/api/v1/namespaces/{namespace}/secrets/sh.helm.release.v1.{name}.v{number}");
         Ok(History(Vec::from_iter(api.get(&path).await?)))
     }
 

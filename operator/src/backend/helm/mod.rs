@@ -16,7 +16,10 @@ use tokio::sync::Semaphore;
 use self::history::{History, Revision};
 use self::release::{Intent, Release};
 use super::rest::Rest;
-use super::{Backend, BackendRevision, Component, Error, Observed, ReleaseRef, Result, StageLog};
+use super::{
+    Backend, BackendRevision, Component, Error, Observed, ReleaseRef, ReleaseState, Result,
+    StageLog,
+};
 use crate::executor::{Executor, MAX_RUNS};
 use crate::leader::Installer;
 
@@ -71,6 +74,18 @@ impl Backend for HelmBackend {
     async fn observe(&self, release: &ReleaseRef) -> Result<Option<Observed>> {
         let latest = History::load(&self.api, release).await?.latest().await?;
         Ok(latest.map(Revision::into_observed))
+    }
+
+    async fn observe_applied(
+        &self,
+        release: &ReleaseRef,
+        applied: BackendRevision,
+    ) -> Result<Option<Observed>> {
+        let history = History::load_one(&self.api, release, applied).await?;
+        match history.latest().await?.map(Revision::into_observed) {
+            Some(observed) if observed.state == ReleaseState::Deployed => Ok(Some(observed)),
+            _ => self.observe(release).await,
+        }
     }
 
     async fn apply(&self, component: &Component, log: &StageLog) -> Result<BackendRevision> {

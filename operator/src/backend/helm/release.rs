@@ -279,7 +279,7 @@ impl<'a> Release<'a> {
 
         let api = &self.backend.api;
         self.history = match (&run.operation.action, ended.exit_code) {
-            (Action::Install(_), Some(0)) => History::load_first(api, self.name).await?,
+            (Action::Install(_), Some(0)) => History::load_one(api, self.name, 1).await?,
             _ => History::load(api, self.name).await?,
         };
         self.latest = self.history.latest().await?;
